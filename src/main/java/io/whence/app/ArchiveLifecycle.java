@@ -90,7 +90,8 @@ final class ArchiveLifecycle implements SourceLifecycle {
 
   @Override
   public Optional<RecordDecoder> decoder() throws Exception {
-    return Registries.decoder("whence.archive." + name, config.schemaRegistry(), Map.of());
+    return RecordDecoderFactory.decoder(
+        "whence.archive." + name, config.schemaRegistry(), Map.of());
   }
 
   @Override

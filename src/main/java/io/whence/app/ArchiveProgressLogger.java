@@ -10,7 +10,7 @@ final class ArchiveProgressLogger implements ArchiveProgress {
   private static final Logger LOG = Logger.getLogger("io.whence.archive");
 
   /** The approximate number of progress lines per archive. */
-  private static final int LINES = 20;
+  private static final int PROGRESS_LINE_COUNT = 20;
 
   private final String source;
 
@@ -25,8 +25,10 @@ final class ArchiveProgressLogger implements ArchiveProgress {
 
   @Override
   public void loaded(TopicPartition partition, int loadedCount, int partitionCount) {
-    if (loadedCount % Math.max(1, partitionCount / LINES) == 0 && partitionCount > LINES) {
-      LOG.infof("loading archive: source=%s loaded=%d total=%d", source, loadedCount, partitionCount);
+    if (loadedCount % Math.max(1, partitionCount / PROGRESS_LINE_COUNT) == 0
+        && partitionCount > PROGRESS_LINE_COUNT) {
+      LOG.infof(
+          "loading archive: source=%s loaded=%d total=%d", source, loadedCount, partitionCount);
     }
   }
 

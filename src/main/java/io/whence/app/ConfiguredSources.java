@@ -14,10 +14,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Creates a {@link SourceLifecycle} for each configured source (a Kafka cluster, an archive of broker log directories, or Whence's embedded log storage). Immutable. */
+/**
+ * Creates a {@link SourceLifecycle} for each configured source (a Kafka cluster, an archive of
+ * broker log directories, or Whence's embedded log storage). Immutable.
+ */
 @DefaultBean
 @ApplicationScoped
-class ConfiguredSources implements SourcePlan {
+class ConfiguredSources implements SourceLifecycleFactory {
   private final WhenceConfig config;
   private final InstantSource clock;
   private final LogEvents events;
@@ -46,7 +49,8 @@ class ConfiguredSources implements SourcePlan {
   }
 
   private SourceLifecycle archiveLifecycle(String name, WhenceConfig.ArchiveConfig archive) {
-    return new ArchiveLifecycle(name, archive, cacheOf(name, archive), clock, memory, events);
+    return new ArchiveLifecycle(
+        name, archive, cacheDirectory(name, archive), clock, memory, events);
   }
 
   private SourceLifecycle kafkaLifecycle(String name, KafkaConfig kafka) {
@@ -66,7 +70,7 @@ class ConfiguredSources implements SourcePlan {
     return data.resolveSibling(data.getFileName() + suffix);
   }
 
-  private Path cacheOf(String name, WhenceConfig.ArchiveConfig archive) {
+  private Path cacheDirectory(String name, WhenceConfig.ArchiveConfig archive) {
     return archive.cache().orElseGet(() -> dataDirectorySibling("-cache").resolve(name));
   }
 }

@@ -29,14 +29,17 @@ final class EmbeddedLifecycle implements SourceLifecycle {
   private static final String NAME = "embedded";
   private static final int STOP_TIMEOUT_SECONDS = 5;
 
-  /** The number of threads that open logs. It does not depend on the CPU count, because opening logs is I/O-bound. */
+  /**
+   * The number of threads that open logs. It does not depend on the CPU count, because opening logs
+   * is I/O-bound.
+   */
   private static final int OPENER_THREADS = 8;
 
   private final WhenceConfig config;
   private final InstantSource clock;
   private final LogEvents events;
-  private final ExecutorService flusher;
-  private final ExecutorService opener;
+  private final ExecutorService flushExecutor;
+  private final ExecutorService openExecutor;
   private final ScheduledExecutorService scheduler;
   private final GroupMetrics groupMetrics;
   private final LogMemory memory;
@@ -55,10 +58,11 @@ final class EmbeddedLifecycle implements SourceLifecycle {
     this.events = events;
     this.groupMetrics = groupMetrics;
     this.memory = memory;
-    this.flusher =
+    this.flushExecutor =
         Executors.newFixedThreadPool(
             config.embedded().flushThreads(), new NamedThreads("whence-flush"));
-    this.opener = Executors.newFixedThreadPool(OPENER_THREADS, new NamedThreads("whence-open"));
+    this.openExecutor =
+        Executors.newFixedThreadPool(OPENER_THREADS, new NamedThreads("whence-open"));
     this.scheduler = new PeriodicThread(new NamedThreads("whence-maintenance"));
   }
 
@@ -80,15 +84,16 @@ final class EmbeddedLifecycle implements SourceLifecycle {
             new EmbeddedOptions(
                 config.data(),
                 clock,
-                flusher,
-                opener,
+                flushExecutor,
+                openExecutor,
                 scheduler,
                 config.embedded().retentionInterval(),
                 config.embedded().fileDeleteDelay(),
                 events,
                 memory));
     source = openedSource;
-    EmbeddedGroupOffsets offsets = EmbeddedGroupOffsets.open(openedSource, groupOptions(), opener);
+    EmbeddedGroupOffsets offsets =
+        EmbeddedGroupOffsets.open(openedSource, groupOptions(), openExecutor);
     groups = offsets;
     maintenance = GroupMaintenance.start(NAME, offsets, config.groups(), groupMetrics);
     return openedSource;
@@ -108,7 +113,8 @@ final class EmbeddedLifecycle implements SourceLifecycle {
 
   @Override
   public Optional<RecordDecoder> decoder() throws Exception {
-    return Registries.decoder("whence.embedded", config.embedded().schemaRegistry(), Map.of());
+    return RecordDecoderFactory.decoder(
+        "whence.embedded", config.embedded().schemaRegistry(), Map.of());
   }
 
   @Override
@@ -142,10 +148,10 @@ final class EmbeddedLifecycle implements SourceLifecycle {
       // Stop the threads after the source has closed, because an interrupt would close the file
       // channels that retention or a flush is using.
       scheduler.shutdownNow();
-      opener.shutdownNow();
-      flusher.shutdown();
-      if (!flusher.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        flusher.shutdownNow();
+      openExecutor.shutdownNow();
+      flushExecutor.shutdown();
+      if (!flushExecutor.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        flushExecutor.shutdownNow();
       }
     }
   }

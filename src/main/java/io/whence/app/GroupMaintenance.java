@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Periodically expires consumer group offsets and compacts the offsets log of the embedded source (the logs that Whence itself stores). Both tasks run on a dedicated thread. Not thread-safe.
+ * Periodically expires consumer group offsets and compacts the offsets log of the embedded source
+ * (the logs that Whence itself stores). Both tasks run on a dedicated thread. Not thread-safe.
  */
 final class GroupMaintenance implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.app.GroupUpkeep");
@@ -32,11 +33,14 @@ final class GroupMaintenance implements AutoCloseable {
     this.metrics = metrics;
   }
 
-  /** Schedules the expiry and compaction tasks. Each task runs for the first time after its configured interval. */
+  /**
+   * Schedules the expiry and compaction tasks. Each task runs for the first time after its
+   * configured interval.
+   */
   static GroupMaintenance start(
       String source, EmbeddedGroupOffsets groups, GroupsConfig config, GroupMetrics metrics) {
     GroupMaintenance maintenance = new GroupMaintenance(source, groups, metrics);
-    groups.warnings().forEach(warning -> metrics.warned(source, warning));
+    groups.warnings().forEach(warning -> metrics.recordWarning(source, warning));
     metrics.update(groups.offsetCounts());
     maintenance.schedule(config.expiryInterval(), "expire", maintenance::expire);
     maintenance.schedule(config.compactionInterval(), "compact", maintenance::compact);
@@ -59,7 +63,7 @@ final class GroupMaintenance implements AutoCloseable {
   }
 
   private void reportFailure(String name, Throwable failure) {
-    metrics.warned(source, name + " failed, retrying: " + failure.getMessage());
+    metrics.recordWarning(source, name + " failed, retrying: " + failure.getMessage());
     LOG.debug("group offset maintenance failed", failure);
   }
 
@@ -70,7 +74,7 @@ final class GroupMaintenance implements AutoCloseable {
             .whenComplete(
                 (count, failure) -> {
                   if (failure == null) {
-                    metrics.expired(count);
+                    metrics.recordExpiredOffsets(count);
                   } else {
                     reportFailure("expire", failure);
                   }
@@ -78,12 +82,13 @@ final class GroupMaintenance implements AutoCloseable {
   }
 
   private void compact() throws IOException {
-    metrics.compacted(groups.compact());
+    metrics.recordCompactedRecords(groups.compact());
     metrics.update(groups.offsetCounts());
   }
 
   /**
-   * Stops scheduling and waits for the running task. The task is not interrupted, because an interrupt would close the file channels that it is using.
+   * Stops scheduling and waits for the running task. The task is not interrupted, because an
+   * interrupt would close the file channels that it is using.
    */
   @Override
   public void close() throws InterruptedException {

@@ -38,10 +38,13 @@ class IndexPreloader implements AutoCloseable {
     this.preload = preload;
     this.metrics = metrics;
     this.clock = clock;
-    metrics.watch(preload::status);
+    metrics.registerGauges(preload::status);
   }
 
-  /** Loads the indexes that must be in memory before the server reports ready, and then starts the background thread. */
+  /**
+   * Loads the indexes that must be in memory before the server reports ready, and then starts the
+   * background thread.
+   */
   void start(List<LogSource> sources) throws InterruptedException {
     for (LogSource source : sources) {
       if (source instanceof PreloadSource logs) {
@@ -70,12 +73,14 @@ class IndexPreloader implements AutoCloseable {
     }
   }
 
-  /** Loads indexes until no more need loading. After a failure, the next scheduled poll tries again. */
+  /**
+   * Loads indexes until no more need loading. After a failure, the next scheduled poll tries again.
+   */
   private void poll() {
     try {
       boolean hasMore = true;
       while (hasMore && !closed) {
-        hasMore = preload.loadNext(clock.millis());
+        hasMore = preload.runPass(clock.millis());
       }
     } catch (RuntimeException e) {
       LOG.error("preload failed, retrying", e);

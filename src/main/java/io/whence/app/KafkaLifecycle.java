@@ -59,15 +59,15 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final GroupsConfig groupsConfig;
   private final KafkaMetrics metrics;
   private final Peers peers;
-  private final LagMonitor lag;
+  private final LagMonitor lagMonitor;
   private final boolean readOnly;
   private final Path directory;
-  private final Optional<ClusterOptions> membership;
+  private final Optional<ClusterOptions> clusterOptions;
   private final KafkaOptions.Resources resources;
   private final ScheduledExecutorService scheduler;
-  private final ExecutorService committer;
-  private Map<String, Object> configuredClient = Map.of();
-  private String commitName;
+  private final ExecutorService commitExecutor;
+  private Map<String, Object> configuredClientProperties = Map.of();
+  private String transactionalIdSourceName;
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
   private @Nullable LagPoller lagPoller;
@@ -87,34 +87,35 @@ final class KafkaLifecycle implements SourceLifecycle {
       GroupsConfig groupsConfig,
       SharedKafkaResources shared,
       Optional<ClusterOptions> clusterOptions) {
-    this.membership = clusterOptions;
+    this.clusterOptions = clusterOptions;
     this.name = name;
     this.config = config;
-    this.commitName = name;
+    this.transactionalIdSourceName = name;
     this.directory = config.eventTime().isEmpty() ? directory : EventTimeIndex.directory(directory);
     this.groupsConfig = groupsConfig;
     this.metrics = shared.metrics();
     this.peers = shared.peers();
-    this.lag = shared.lag().of(name);
+    this.lagMonitor = shared.lag().of(name);
     this.readOnly = shared.readOnly();
     NamedThreads threads = new NamedThreads("whence-kafka-" + name);
     this.scheduler = new PeriodicThread(threads);
-    this.committer = Executors.newFixedThreadPool(COMMIT_THREADS, threads);
+    this.commitExecutor = Executors.newFixedThreadPool(COMMIT_THREADS, threads);
     this.resources =
         new KafkaOptions.Resources(
             shared.clock(),
             scheduler,
             threads,
-            shared.metrics().events(name),
+            shared.metrics().replicationListener(name),
             shared.events(),
             shared.memory());
   }
 
   /**
-   * Makes this source use the transactional IDs of another source on the same Kafka cluster, so that concurrent compare-and-set offset commits through the two sources fence each other.
+   * Makes this source use the transactional IDs of another source on the same Kafka cluster, so
+   * that concurrent compare-and-set offset commits through the two sources fence each other.
    */
   KafkaLifecycle withTransactionalIdsOf(String otherSource) {
-    commitName = otherSource;
+    transactionalIdSourceName = otherSource;
     return this;
   }
 
@@ -130,7 +131,7 @@ final class KafkaLifecycle implements SourceLifecycle {
 
   @Override
   public LogSource open() throws Exception {
-    Map<String, Object> clientConfig = client();
+    Map<String, Object> clientConfig = buildClientConfig();
     KafkaOptions options =
         new KafkaOptions(
             directory,
@@ -148,20 +149,22 @@ final class KafkaLifecycle implements SourceLifecycle {
             resources,
             indexLimits(),
             config.writable());
-    KafkaSource openedSource = KafkaSource.open(name, options, membership, eventIndex());
+    KafkaSource openedSource = KafkaSource.open(name, options, clusterOptions, eventIndex());
     source = openedSource;
-    removeSourceGauges = metrics.watch(name, openedSource::hasMetadata, openedSource::health);
+    removeSourceGauges =
+        metrics.registerPartitionGauges(name, openedSource::hasMetadata, openedSource::health);
     removeDownloadGauges =
-        metrics.watchDownloads(name, openedSource.statistics().orElseThrow()::lastDayBytes);
+        metrics.registerDownloadGauges(name, openedSource.statistics().orElseThrow()::lastDayBytes);
     openedSource
         .cluster()
         .ifPresent(
             cluster ->
                 removeClusterGauges =
-                    metrics.watchCluster(
-                        name, cluster, membership.orElseThrow().replicationFactor()));
+                    metrics.registerClusterGauges(
+                        name, cluster, clusterOptions.orElseThrow().replicationFactor()));
     KafkaGroupOffsets offsets =
-        KafkaGroupOffsets.open(groupOptions(clientConfig), openedSource.clients(), sharingOptions(openedSource));
+        KafkaGroupOffsets.open(
+            groupOptions(clientConfig), openedSource.clients(), sharingOptions(openedSource));
     groups = offsets;
     lagPoller = config.lagInterval().isZero() ? null : lagPoller(openedSource, offsets);
     return openedSource;
@@ -186,12 +189,12 @@ final class KafkaLifecycle implements SourceLifecycle {
             openedSource,
             () -> offsets.groups(groupPattern.asMatchPredicate().and(isOwnedByThisNode)),
             offsets::describe,
-            lag,
-            () -> PeerReplicas.perSearch(peers));
+            lagMonitor,
+            () -> PeerReplicas.withIndependentSearches(peers));
     return LagPoller.start(
         name,
         survey,
-        metrics.lags(name, config.lagMaxSeries(), lagGaugeSelection()),
+        metrics.registerLagGauges(name, config.lagMaxSeries(), lagGaugeSelection()),
         config.lagInterval());
   }
 
@@ -199,7 +202,7 @@ final class KafkaLifecycle implements SourceLifecycle {
     if (config.eventTime().isEmpty()) {
       return LagGauges.Selection.RECORD_TIME;
     }
-    return commitName.equals(name)
+    return transactionalIdSourceName.equals(name)
         ? LagGauges.Selection.EVENT_TIME
         : LagGauges.Selection.ONLY_EVENT_TIME;
   }
@@ -232,15 +235,18 @@ final class KafkaLifecycle implements SourceLifecycle {
         clientConfig,
         config.requestTimeout(),
         resources.clock(),
-        committer,
-        config.transactions() ? KafkaGroupOptions.defaultTransactionPrefix(commitName) : "",
+        commitExecutor,
+        config.transactions()
+            ? KafkaGroupOptions.defaultTransactionPrefix(transactionalIdSourceName)
+            : "",
         new KafkaGroupOptions.RequestCacheLimits(
             groupsConfig.requestWindow(), groupsConfig.maxRequests()));
   }
 
   @Override
   public Optional<RecordDecoder> decoder() throws Exception {
-    return Registries.decoder(setting(), config.schemaRegistry(), configuredClient);
+    return RecordDecoderFactory.decoder(
+        setting(), config.schemaRegistry(), configuredClientProperties);
   }
 
   @Override
@@ -248,8 +254,11 @@ final class KafkaLifecycle implements SourceLifecycle {
     return Optional.ofNullable(groups);
   }
 
-  /** Builds the Kafka client configuration. The {@code client.*} settings override the client properties file. */
-  private Map<String, Object> client() throws IOException {
+  /**
+   * Builds the Kafka client configuration. The {@code client.*} settings override the client
+   * properties file.
+   */
+  private Map<String, Object> buildClientConfig() throws IOException {
     Map<String, Object> clientConfig = new HashMap<>();
     // Treat a bootstrap host name that does not resolve like an unreachable broker: keep retrying.
     clientConfig.put(CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
@@ -257,8 +266,8 @@ final class KafkaLifecycle implements SourceLifecycle {
       clientConfig.putAll(ClientProperties.read(config.clientProperties().get()));
     }
     clientConfig.putAll(config.client());
-    configuredClient = Map.copyOf(clientConfig);
-    clientConfig.keySet().removeIf(RegistrySettings::isKey);
+    configuredClientProperties = Map.copyOf(clientConfig);
+    clientConfig.keySet().removeIf(RegistrySettings::isRegistryProperty);
     ClientSecurity.normalize(
         clientConfig, warning -> LOG.warnf("Kafka client settings: %s: source=%s", warning, name));
     if (clientConfig.remove("isolation.level") != null) {
@@ -302,7 +311,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         openedSource.close();
       }
     } finally {
-      committer.shutdownNow();
+      commitExecutor.shutdownNow();
       scheduler.shutdownNow();
     }
   }

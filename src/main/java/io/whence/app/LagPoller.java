@@ -30,7 +30,7 @@ final class LagPoller implements AutoCloseable {
   private volatile boolean closing;
 
   /** The problem that was logged last, or an empty string if the last poll succeeded. */
-  private String problem = "";
+  private String lastProblem = "";
 
   private LagPoller(String source, LagSurvey survey, LagGauges gauges) {
     this.source = source;
@@ -53,7 +53,10 @@ final class LagPoller implements AutoCloseable {
     return poller;
   }
 
-  /** Computes the lag once and updates the gauges. After a failure, the next scheduled poll tries again. */
+  /**
+   * Computes the lag once and updates the gauges. After a failure, the next scheduled poll tries
+   * again.
+   */
   private void poll() {
     Cancellation cancellation =
         () -> {
@@ -76,12 +79,12 @@ final class LagPoller implements AutoCloseable {
   }
 
   private void logIfChanged(String newProblem) {
-    if (newProblem.isEmpty() && !problem.isEmpty()) {
+    if (newProblem.isEmpty() && !lastProblem.isEmpty()) {
       LOG.infof("lag polling recovered: source=%s", source);
-    } else if (!newProblem.equals(problem)) {
+    } else if (!newProblem.equals(lastProblem)) {
       LOG.warnf("lag poll failed for some or all groups: source=%s: %s", source, newProblem);
     }
-    problem = newProblem;
+    lastProblem = newProblem;
   }
 
   /** Stops polling and cancels the running poll, without waiting for it. */

@@ -53,7 +53,7 @@ final class LookupWarmUp {
   private static final int MAX_PARTITIONS = 1_000;
 
   /** The JVM fully optimizes a method after about 5,000 invocations. */
-  private static final int CALLS = 6_000;
+  private static final int MAX_CALLS = 6_000;
 
   private final PreloadConfig config;
   private final Sources sources;
@@ -82,11 +82,15 @@ final class LookupWarmUp {
     this.transport = transport;
   }
 
-  /** Registers the warm-up, so that the server does not report ready until the warm-up has finished or timed out. Must be called before the sources open. */
+  /**
+   * Registers the warm-up, so that the server does not report ready until the warm-up has finished
+   * or timed out. Must be called before the sources open.
+   */
   void register() {
-    // In the other preload modes, the warm-up lookups would load indexes that no client has requested.
+    // In the other preload modes, the warm-up lookups would load indexes that no client has
+    // requested.
     if (config.mode() == PreloadOptions.Mode.ALL && config.warmUp().toMillis() > 0) {
-      readiness.awaitWarmUp(this::startOrCheckFinished);
+      readiness.delayReadinessUntil(this::startOrCheckFinished);
     }
   }
 
@@ -94,7 +98,7 @@ final class LookupWarmUp {
     if (!started && !shouldWaitForReplicas()) {
       Optional<Topic> largest =
           sources.sources().catalog().all().stream()
-              .flatMap(source -> candidates(source).stream())
+              .flatMap(source -> candidateTopics(source).stream())
               .max(Comparator.comparingInt(topic -> topic.partitions.size()));
       started = true;
       done = largest.isEmpty();
@@ -115,8 +119,8 @@ final class LookupWarmUp {
             .map(SourceHealth::partitions)
             .anyMatch(
                 replicas ->
-                    replicas.followed() >= MIN_PARTITIONS
-                        && replicas.caughtUp() < replicas.followed());
+                    replicas.replicaCount() >= MIN_PARTITIONS
+                        && replicas.caughtUp() < replicas.replicaCount());
   }
 
   private synchronized Deadline deadline() {
@@ -126,7 +130,7 @@ final class LookupWarmUp {
     return deadline;
   }
 
-  private List<Topic> candidates(LogSource source) {
+  private List<Topic> candidateTopics(LogSource source) {
     List<Topic> topics = new ArrayList<>();
     try {
       for (TopicInfo topic : source.topics()) {
@@ -154,7 +158,7 @@ final class LookupWarmUp {
       long oldestMs = timestampMs(topic, new Position.Earliest());
       long newestMs = timestampMs(topic, new Position.MaxTimestamp());
       int calls = 0;
-      for (; calls < CALLS && sources.isServing() && !deadline().isExpired(); calls++) {
+      for (; calls < MAX_CALLS && sources.isServing() && !deadline().isExpired(); calls++) {
         server.resolve(
             topic.source.name(), topic.name, topic.partitions, oldestMs, newestMs, calls);
       }
@@ -180,7 +184,7 @@ final class LookupWarmUp {
       if (new LogResolver()
               .resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, result)
           && result.hasRecord()) {
-        return result.recordMs();
+        return result.recordTimestampMs();
       }
     } catch (WhenceException e) {
       LOG.debugf(

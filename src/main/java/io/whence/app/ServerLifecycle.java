@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the steps of startup and shutdown in order. Sources open on a separate thread, so that the
  * health and metrics endpoints respond in the meantime. Shutdown marks the server as not ready,
- * ends streaming calls, waits for the other calls to finish, stops the workers and closes the sources. Not
- * thread-safe; Quarkus calls the startup and shutdown methods in sequence.
+ * ends streaming calls, waits for the other calls to finish, stops the workers and closes the
+ * sources. Not thread-safe; Quarkus calls the startup and shutdown methods in sequence.
  */
 @Singleton
 class ServerLifecycle {
@@ -45,7 +45,7 @@ class ServerLifecycle {
   private final TimestampStreams streams;
   private final WatchTicker watches;
   private volatile boolean stopping;
-  private @Nullable Thread starter;
+  private @Nullable Thread startupThread;
 
   ServerLifecycle(
       CheckedConfig config,
@@ -66,7 +66,8 @@ class ServerLifecycle {
 
   void onStart(@Observes StartupEvent event, LookupWarmUp warmUp, HttpApiServer http) {
     health.markStarting();
-    CallErrors.onLateFailure(failure -> LOG.error("an error occurred in a call that had already completed", failure));
+    CallErrors.onLateFailure(
+        failure -> LOG.error("an error occurred in a call that had already completed", failure));
     List<String> problems =
         EnvironmentChecks.problems(
             System.getenv(), config.archive().keySet(), config.kafka().keySet());
@@ -74,7 +75,7 @@ class ServerLifecycle {
       throw StartupFailure.of(String.join("; ", problems));
     }
     server
-        .problem()
+        .startupError()
         .ifPresent(
             problem -> {
               throw StartupFailure.of(
@@ -94,8 +95,8 @@ class ServerLifecycle {
     }
     watches.start();
     warmUp.register();
-    starter = new Thread(this::openSources, "whence-start");
-    starter.start();
+    startupThread = new Thread(this::openSources, "whence-start");
+    startupThread.start();
   }
 
   /**
@@ -161,7 +162,7 @@ class ServerLifecycle {
             new Step("end watches", watches::stop),
             new Step("drain calls", () -> server.drain(config.shutdown().grace())),
             new Step("stop workers", () -> workers.stop(STOP_TIMEOUT)),
-            new Step("stop opening sources", this::stopStarter),
+            new Step("stop opening sources", this::stopStartupThread),
             new Step("close sources", sources::close));
     steps.forEach(ServerLifecycle::run);
     LOG.info("stopped");
@@ -172,8 +173,8 @@ class ServerLifecycle {
     health.stop();
   }
 
-  private void stopStarter() throws InterruptedException {
-    Thread thread = starter;
+  private void stopStartupThread() throws InterruptedException {
+    Thread thread = startupThread;
     if (thread != null) {
       thread.interrupt();
       thread.join(STOP_TIMEOUT.toMillis());

@@ -6,7 +6,9 @@ import io.whence.source.LogSource;
 import java.util.Optional;
 
 /**
- * Opens and closes a source, which is a Kafka cluster, an archive of broker log directories, or Whence's embedded log storage. The server calls {@link #open} once and later {@link #close} once, never concurrently. It calls {@link #close} even if {@link #open} failed.
+ * Opens and closes a source, which is a Kafka cluster, an archive of broker log directories, or
+ * Whence's embedded log storage. The server calls {@link #open} once and later {@link #close} once,
+ * never concurrently. It calls {@link #close} even if {@link #open} failed.
  */
 public interface SourceLifecycle extends AutoCloseable {
   String name();
@@ -18,7 +20,8 @@ public interface SourceLifecycle extends AutoCloseable {
   LogSource open() throws Exception;
 
   /**
-   * Returns the source's committed offsets, if the source stores any. The offset store is opened after the source and closed before the source.
+   * Returns the source's committed offsets, if the source stores any. The offset store is opened
+   * after the source and closed before the source.
    */
   default Optional<GroupOffsets> groupOffsets() {
     return Optional.empty();

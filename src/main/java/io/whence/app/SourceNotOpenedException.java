@@ -31,7 +31,10 @@ final class SourceNotOpenedException extends Exception {
         : failure;
   }
 
-  /** Describes why a file operation failed. For some failures, the JDK provides no reason text, so the description is derived from the exception type. */
+  /**
+   * Describes why a file operation failed. For some failures, the JDK provides no reason text, so
+   * the description is derived from the exception type.
+   */
   private static String reason(FileSystemException failure) {
     if (failure.getReason() != null) {
       return failure.getReason();

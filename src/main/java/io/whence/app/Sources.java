@@ -27,28 +27,28 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the configured sources of logs, such as Kafka clusters, sequentially at startup and closes them in parallel at shutdown. No source is
- * available until all are open. Thread-safe, except that opening and closing must not run
- * concurrently.
+ * Opens the configured sources of logs, such as Kafka clusters, sequentially at startup and closes
+ * them in parallel at shutdown. No source is available until all are open. Thread-safe, except that
+ * opening and closing must not run concurrently.
  */
 @Singleton
 class Sources implements SourceStates {
   private static final Logger LOG = Logger.getLogger(Sources.class);
 
-  private final SourcePlan plan;
+  private final SourceLifecycleFactory lifecycleFactory;
   private final LogMetrics metrics;
   private final IndexPreloader preloader;
-  private final Deque<SourceLifecycle> opened = new ArrayDeque<>();
+  private final Deque<SourceLifecycle> lifecyclesToClose = new ArrayDeque<>();
   private volatile List<String> names = List.of();
   private volatile boolean stopping;
   private volatile boolean preloaded;
   private volatile @Nullable OpenSources sources;
 
-  Sources(SourcePlan lifecycleFactory, LogMetrics metrics, IndexPreloader preloader) {
-    this.plan = lifecycleFactory;
+  Sources(SourceLifecycleFactory lifecycleFactory, LogMetrics metrics, IndexPreloader preloader) {
+    this.lifecycleFactory = lifecycleFactory;
     this.metrics = metrics;
     this.preloader = preloader;
-    metrics.watchCorruptRegions(this::corruptRegionCount);
+    metrics.registerCorruptRegionGauge(this::corruptRegionCount);
   }
 
   public OpenSources sources() {
@@ -81,16 +81,17 @@ class Sources implements SourceStates {
   }
 
   /**
-   * Opens all sources in order, and then loads their indexes into memory. The server already handles calls while the indexes load, although those calls are slower.
+   * Opens all sources in order, and then loads their indexes into memory. The server already
+   * handles calls while the indexes load, although those calls are slower.
    */
   void open() throws Exception {
-    List<SourceLifecycle> lifecycles = plan.sources();
+    List<SourceLifecycle> lifecycles = lifecycleFactory.sources();
     names = lifecycles.stream().map(SourceLifecycle::name).toList();
     List<LogSource> logs = new ArrayList<>();
     Map<String, GroupOffsets> groups = new TreeMap<>();
     Map<String, RecordDecoder> decoders = new TreeMap<>();
     for (SourceLifecycle lifecycle : lifecycles) {
-      opened.push(lifecycle);
+      lifecyclesToClose.push(lifecycle);
       logs.add(open(lifecycle));
       lifecycle.groupOffsets().ifPresent(offsets -> groups.put(lifecycle.name(), offsets));
       lifecycle.decoder().ifPresent(decoder -> decoders.put(lifecycle.name(), decoder));
@@ -101,7 +102,7 @@ class Sources implements SourceStates {
   }
 
   private LogSource open(SourceLifecycle lifecycle) throws Exception {
-    LogSource source = openWithSettingInErrors(lifecycle);
+    LogSource source = openAndWrapErrors(lifecycle);
     LOG.infof(
         "source opened: source=%s kind=%s topics=%s",
         source.name(), source.kind(), source.isFollower() ? "pending" : source.topics().size());
@@ -109,7 +110,7 @@ class Sources implements SourceStates {
     return source;
   }
 
-  private static LogSource openWithSettingInErrors(SourceLifecycle lifecycle) throws Exception {
+  private static LogSource openAndWrapErrors(SourceLifecycle lifecycle) throws Exception {
     try {
       return lifecycle.open();
     } catch (IOException | RuntimeException e) {
@@ -120,7 +121,8 @@ class Sources implements SourceStates {
   private int corruptRegionCount() {
     OpenSources openSources = sources;
     int count = 0;
-    for (LogSource source : openSources == null ? List.<LogSource>of() : openSources.catalog().all()) {
+    for (LogSource source :
+        openSources == null ? List.<LogSource>of() : openSources.catalog().all()) {
       if (source instanceof PreloadSource logs) {
         count +=
             logs.preloadedLogs().stream()
@@ -138,8 +140,8 @@ class Sources implements SourceStates {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    close(opened);
-    opened.clear();
+    close(lifecyclesToClose);
+    lifecyclesToClose.clear();
   }
 
   /** Closes sources in parallel, because each may wait for Kafka or a disk. */

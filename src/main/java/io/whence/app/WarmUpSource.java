@@ -7,7 +7,9 @@ import io.whence.source.TopicInfo;
 import java.util.List;
 
 /**
- * Wraps a source for the lookups that warm up the JVM at startup. These lookups run the same code as a client request with default options, except that they do not ask the partition leader whether it has newer records. The results may be stale and must be discarded.
+ * Wraps a source for the lookups that warm up the JVM at startup. These lookups run the same code
+ * as a client request with default options, except that they do not ask the partition leader
+ * whether it has newer records. The results may be stale and must be discarded.
  */
 record WarmUpSource(LogSource source) implements LogSource {
   @Override

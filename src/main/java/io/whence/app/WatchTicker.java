@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Periodically processes the timers of all watches, and ends the watches at shutdown. A watch is a streaming call that waits for partitions to reach a timestamp. Thread-safe.
+ * Periodically processes the timers of all watches, and ends the watches at shutdown. A watch is a
+ * streaming call that waits for partitions to reach a timestamp. Thread-safe.
  */
 @Singleton
 class WatchTicker {
@@ -19,7 +20,7 @@ class WatchTicker {
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
   private final Watches watches;
-  private final ScheduledExecutorService thread =
+  private final ScheduledExecutorService scheduler =
       new PeriodicThread(new NamedThreads("whence-watch"));
 
   WatchTicker(Watches watches) {
@@ -28,7 +29,7 @@ class WatchTicker {
 
   void start() {
     ScheduledFuture<?> unused =
-        thread.scheduleWithFixedDelay(
+        scheduler.scheduleWithFixedDelay(
             this::tick, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -44,6 +45,6 @@ class WatchTicker {
   /** Ends all watches and stops the timer thread. */
   void stop() {
     watches.drain();
-    thread.shutdownNow();
+    scheduler.shutdownNow();
   }
 }

@@ -41,7 +41,10 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
 
-/** Provides CDI producer methods for the application classes that do not themselves depend on Quarkus. */
+/**
+ * Provides CDI producer methods for the application classes that do not themselves depend on
+ * Quarkus.
+ */
 class Wiring {
   /**
    * The maximum number of stored offset reset plans. Each partition in a plan uses less than 1 KiB.
@@ -146,14 +149,15 @@ class Wiring {
   }
 
   /**
-   * Registers the worker gauges before other startup observers run, because metrics are already served while the server is still opening its sources.
+   * Registers the worker gauges before other startup observers run, because metrics are already
+   * served while the server is still opening its sources.
    */
-  void watchWorkers(
+  void registerWorkerGauges(
       @Observes @Priority(1) StartupEvent event,
       Workers workers,
       CallMetrics metrics,
       Dispatcher dispatcher) {
-    workers.watch(metrics, dispatcher::callsInFlight);
+    workers.registerGauges(metrics, dispatcher::callsInFlight);
   }
 
   @Produces
@@ -182,7 +186,7 @@ class Wiring {
     TimestampStreams streams =
         new TimestampStreams(
             dispatcher, operations.streamResolveTimestamp, config.values().limits().streamStall());
-    metrics.watchStreams(streams::openCount);
+    metrics.registerStreamGauge(streams::openCount);
     return streams;
   }
 
@@ -205,7 +209,7 @@ class Wiring {
             clock,
             new WatchLimits(
                 settings.watches(), settings.watchedPartitions(), settings.watchStall()));
-    metrics.watchWatches(watches::watchCount, watches::partitionCount);
+    metrics.registerWatchGauges(watches::watchCount, watches::partitionCount);
     return watches;
   }
 }

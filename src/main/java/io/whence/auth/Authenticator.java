@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Verifies client credentials against one version of the access policy. A token takes precedence over a client certificate. If the token is invalid, the request is rejected instead of falling back to the certificate or to anonymous access. Thread-safe and
- * non-blocking.
+ * Verifies client credentials against one version of the access policy. A token takes precedence
+ * over a client certificate. If the token is invalid, the request is rejected instead of falling
+ * back to the certificate or to anonymous access. Thread-safe and non-blocking.
  */
 public final class Authenticator {
   private static final String BEARER = "Bearer ";
@@ -23,7 +24,10 @@ public final class Authenticator {
   private final Executor executor;
   private final List<OidcTokens> issuers;
 
-  /** Creates an authenticator. {@code executor} runs signing key downloads and signature checks, and needs at least two threads. */
+  /**
+   * Creates an authenticator. {@code executor} runs signing key downloads and signature checks, and
+   * needs at least two threads.
+   */
   public Authenticator(Policy policy, InstantSource clock, Executor executor) {
     this(policy, clock, executor, List.of());
   }
@@ -45,7 +49,7 @@ public final class Authenticator {
   }
 
   /** Returns the authenticator for a reloaded policy. An unchanged issuer keeps its cached keys. */
-  public Authenticator with(Policy next) {
+  public Authenticator withPolicy(Policy next) {
     return new Authenticator(next, clock, executor, issuers);
   }
 
@@ -74,21 +78,21 @@ public final class Authenticator {
     try {
       return credentials.authorization().isEmpty()
           ? CompletableFuture.completedFuture(
-              requireUnexpired(certificate(credentials), "client certificate"))
-          : token(credentials.authorization());
+              requireUnexpired(authenticateCertificate(credentials), "client certificate"))
+          : authenticateToken(credentials.authorization());
     } catch (WhenceException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private Principal certificate(Credentials credentials) {
+  private Principal authenticateCertificate(Credentials credentials) {
     Principal tlsPrincipal = CertificateIdentity.of(credentials.tls());
     return policy.identities().proxies().contains(credentials.address(), tlsPrincipal)
-        ? CertificateIdentity.forwarded(credentials.forwardedCertificate())
+        ? CertificateIdentity.fromForwardedHeader(credentials.forwardedCertificate())
         : tlsPrincipal;
   }
 
-  private CompletableFuture<Principal> token(String header) {
+  private CompletableFuture<Principal> authenticateToken(String header) {
     boolean bearer = header.regionMatches(true, 0, BEARER, 0, BEARER.length());
     String token = bearer ? header.substring(BEARER.length()).strip() : "";
     if (token.isEmpty()) {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class CertificateIdentity {
   private static final Integer URI_SAN = 6;
 
-  /** Matches one {@code key=value} or {@code key="value"} pair in Envoy's {@code x-forwarded-client-cert} header, and the separator after the pair. */
+  /**
+   * Matches one {@code key=value} or {@code key="value"} pair in Envoy's {@code
+   * x-forwarded-client-cert} header, and the separator after the pair.
+   */
   private static final Pattern PAIR =
       Pattern.compile(" *+(\\w++)=(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|([^\",;]*+))([,;]|\\z)");
 
@@ -50,7 +53,7 @@ public final class CertificateIdentity {
    * appends it and the client can forge the earlier ones. Parsing is strict, so that a client
    * cannot hide the last element behind an unclosed quote.
    */
-  static Principal forwarded(String header) {
+  static Principal fromForwardedHeader(String header) {
     List<String> uris = new ArrayList<>();
     String subject = "";
     Matcher pair = PAIR.matcher(header);
@@ -68,7 +71,7 @@ public final class CertificateIdentity {
         subject = value;
       }
     }
-    return principal(uris, subject, Principal.NEVER);
+    return principal(uris, subject, Principal.NEVER_EXPIRES);
   }
 
   private static Principal principal(List<String> uris, String subject, long expiresAtMs) {

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * @param scope the scopes to request, separated by spaces
  * @param audience the {@code audience} parameter of the authorization request, or empty
  * @param usesIdToken whether API calls carry the ID token instead of the access token
- * @param tokenEndpoint the URL to use instead of the token endpoint in the issuer's discovery document, or empty
+ * @param tokenEndpoint the URL to use instead of the token endpoint in the issuer's discovery
+ *     document, or empty
  */
 public record ConsoleClient(
     String issuer,
@@ -20,7 +21,7 @@ public record ConsoleClient(
     String audience,
     boolean usesIdToken,
     String tokenEndpoint) {
-  private static final String URL = "an https URL, or http on loopback";
+  private static final String EXPECTED_URL_DESCRIPTION = "an https URL, or http on loopback";
 
   /** Parses the {@code console} section of an issuer. */
   static ConsoleClient parse(YamlValue section, YamlValue issuer) {
@@ -31,7 +32,7 @@ public record ConsoleClient(
             : section.requiredItems("scopes").stream()
                 .map(item -> item.text("[!-~]+", "one scope; write several as [a, b]"));
     return new ConsoleClient(
-        issuer.as(OidcSettings::secureUrl, URL),
+        issuer.parseWith(OidcSettings::requireSecureUrl, EXPECTED_URL_DESCRIPTION),
         section.required("client-id").text(),
         String.join(" ", Stream.concat(Stream.of("openid"), scopes).distinct().toList()),
         section.optional("audience").map(YamlValue::text).orElse(""),
@@ -41,7 +42,7 @@ public record ConsoleClient(
             .orElse(false),
         section
             .optional("token-endpoint")
-            .map(url -> url.as(OidcSettings::secureUrl, URL))
+            .map(url -> url.parseWith(OidcSettings::requireSecureUrl, EXPECTED_URL_DESCRIPTION))
             .orElse(""));
   }
 

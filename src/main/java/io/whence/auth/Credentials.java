@@ -5,7 +5,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unverified credentials of a request. If a header is repeated, its values are joined with commas.
+ * The unverified credentials of a request. If a header is repeated, its values are joined with
+ * commas.
  *
  * @param authorization the {@code authorization} header, or empty
  * @param forwardedCertificate the {@code x-forwarded-client-cert} header, or empty

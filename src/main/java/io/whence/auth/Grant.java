@@ -3,7 +3,9 @@ package io.whence.auth;
 import java.util.Set;
 
 /**
- * One entry in the {@code grants} section of an access policy. {@code permissions} contains both the explicitly granted and the implied permissions. For example, {@code reset} implies {@code commit}.
+ * One entry in the {@code grants} section of an access policy. {@code permissions} contains both
+ * the explicitly granted and the implied permissions. For example, {@code reset} implies {@code
+ * commit}.
  */
 record Grant(
     NamePatterns principals,

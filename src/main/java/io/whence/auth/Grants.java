@@ -2,7 +2,10 @@ package io.whence.auth;
 
 import java.util.stream.Stream;
 
-/** The access policy grants that apply to one principal. Access is denied unless a grant allows it. Immutable. */
+/**
+ * The access policy grants that apply to one principal. Access is denied unless a grant allows it.
+ * Immutable.
+ */
 public final class Grants {
   private final Grant[] grants;
 
@@ -31,8 +34,8 @@ public final class Grants {
   }
 
   /**
-   * Returns whether the principal has the {@code lookup} permission on every topic of a source, or on every group,
-   * depending on {@code type}.
+   * Returns whether the principal has the {@code lookup} permission on every topic of a source, or
+   * on every group, depending on {@code type}.
    */
   public boolean allowsLookupOnAll(Resource.Type type, String source) {
     return Stream.of(grants)

@@ -1,6 +1,9 @@
 package io.whence.auth;
 
-/** An error in an access policy file. The message never includes values from the file, because a value could be a secret that was entered in the wrong place. */
+/**
+ * An error in an access policy file. The message never includes values from the file, because a
+ * value could be a secret that was entered in the wrong place.
+ */
 public final class InvalidPolicyException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -24,7 +24,9 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches an OIDC issuer's signing keys, which are downloaded through OIDC discovery or read from a file. At most one download runs at a time. Verifying a token that is signed with a cached key does not wait for a download. Thread-safe.
+ * Caches an OIDC issuer's signing keys, which are downloaded through OIDC discovery or read from a
+ * file. At most one download runs at a time. Verifying a token that is signed with a cached key
+ * does not wait for a download. Thread-safe.
  */
 final class IssuerKeys {
   private static final Logger LOG = Logger.getLogger("io.whence.access");
@@ -39,7 +41,7 @@ final class IssuerKeys {
   private static final long MIN_INTERVAL_MS = 2_000;
 
   private static final int TIMEOUT_MS = 3_000;
-  private static final int MAX_TOKENS = 10_000;
+  private static final int MAX_CACHED_TOKENS = 10_000;
 
   /**
    * The result of one key download. {@code verified} caches the principals of the tokens that were
@@ -58,7 +60,7 @@ final class IssuerKeys {
   private volatile @Nullable KeySet cached;
 
   /** The cause of the latest download's failure, or empty if it succeeded. */
-  private volatile String problem = "";
+  private volatile String lastDownloadError = "";
 
   IssuerKeys(OidcSettings settings, InstantSource clock, Executor executor) {
     this.issuer = settings.issuer();
@@ -84,11 +86,13 @@ final class IssuerKeys {
   }
 
   boolean isFailing() {
-    return !problem.isEmpty();
+    return !lastDownloadError.isEmpty();
   }
 
   /**
-   * Starts a refresh if one is due. This is called periodically, so that the keys and {@link #isFailing} stay up to date even when no tokens arrive. If the keys come from OIDC discovery, the issuer is not contacted until a client first presents one of its tokens.
+   * Starts a refresh if one is due. This is called periodically, so that the keys and {@link
+   * #isFailing} stay up to date even when no tokens arrive. If the keys come from OIDC discovery,
+   * the issuer is not contacted until a client first presents one of its tokens.
    */
   void refreshIfDue() {
     Download latest = lastDownload.get();
@@ -98,7 +102,10 @@ final class IssuerKeys {
     }
   }
 
-  /** Starts a download. If the previous download is still running or started very recently, returns its result instead. */
+  /**
+   * Starts a download. If the previous download is still running or started very recently, returns
+   * its result instead.
+   */
   CompletableFuture<KeySet> refresh() {
     Download latest = lastDownload.get();
     long nowMs = clock.millis();
@@ -126,21 +133,21 @@ final class IssuerKeys {
       Cache<HashCode, Principal> verified =
           previous != null && previous.json().equals(json)
               ? previous.verified()
-              : CacheBuilder.newBuilder().maximumSize(MAX_TOKENS).build();
+              : CacheBuilder.newBuilder().maximumSize(MAX_CACHED_TOKENS).build();
       KeySet keys =
           new KeySet(json, new JsonWebKeySet(json).getJsonWebKeys(), clock.millis(), verified);
       cached = keys;
       if (isFailing()) {
         LOG.infof("OIDC signing keys are available again: issuer=%s", issuer);
       }
-      problem = "";
+      lastDownloadError = "";
       return keys;
     } catch (IOException | JoseException | RuntimeException e) {
       String cause = file == null ? e.toString() : file + ": " + e.getMessage();
-      if (!cause.equals(problem)) {
+      if (!cause.equals(lastDownloadError)) {
         LOG.warnf("cannot fetch OIDC signing keys: issuer=%s error=%s", issuer, cause);
       }
-      problem = cause;
+      lastDownloadError = cause;
       throw WhenceException.of(
           ErrorReason.NOT_READY,
           "cannot verify the token because the OIDC issuer's keys are unavailable; retry later");
@@ -153,7 +160,7 @@ final class IssuerKeys {
     if (!issuer.equals(discovery.get("issuer"))) {
       throw new IOException("the discovery document names the issuer " + discovery.get("issuer"));
     }
-    return get(OidcSettings.secureUrl(String.valueOf(discovery.get("jwks_uri"))));
+    return get(OidcSettings.requireSecureUrl(String.valueOf(discovery.get("jwks_uri"))));
   }
 
   private static String get(String url) throws IOException {

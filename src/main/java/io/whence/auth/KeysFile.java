@@ -11,12 +11,15 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** Reads an OIDC issuer's signing keys from the file named by its {@code keys-file} setting. */
 final class KeysFile {
-  private static final String EXPECTED =
+  private static final String INVALID_FILE_MESSAGE =
       "expected a JWK set with a public key, as served at the issuer's jwks_uri";
 
   private KeysFile() {}
 
-  /** Returns the JSON of a JWK set with at least one public key. Error messages never include the file's contents. */
+  /**
+   * Returns the JSON of a JWK set with at least one public key. Error messages never include the
+   * file's contents.
+   */
   static String read(Path file) throws IOException {
     String json =
         CharStreams.toString(new UnicodeReader(new ByteArrayInputStream(PolicyParser.read(file))));
@@ -26,8 +29,8 @@ final class KeysFile {
         return json;
       }
     } catch (JoseException | ClassCastException e) {
-      throw new IOException(EXPECTED);
+      throw new IOException(INVALID_FILE_MESSAGE);
     }
-    throw new IOException(EXPECTED);
+    throw new IOException(INVALID_FILE_MESSAGE);
   }
 }

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Matches a name against a list of patterns. Each pattern is either a literal name or a prefix followed by {@code *}. Immutable.
+ * Matches a name against a list of patterns. Each pattern is either a literal name or a prefix
+ * followed by {@code *}. Immutable.
  */
 final class NamePatterns {
   private final Set<String> literals = new HashSet<>();

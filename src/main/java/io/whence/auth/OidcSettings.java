@@ -24,7 +24,7 @@ record OidcSettings(
    * Returns the URL, or throws {@link IllegalArgumentException} unless it uses HTTPS (or HTTP on
    * loopback) and contains no credentials.
    */
-  static String secureUrl(String url) {
+  static String requireSecureUrl(String url) {
     URI uri = URI.create(url);
     String host = uri.getHost();
     boolean loopback = host != null && host.matches("localhost|127(\\.\\d+){3}|\\[::1]");

@@ -49,7 +49,11 @@ final class OidcTokens {
     return issuerKeys;
   }
 
-  /** Verifies a token and returns its principal. The future completes immediately if the token was verified before and is still cached. If the signing key is unknown, refreshes the keys and retries once. */
+  /**
+   * Verifies a token and returns its principal. The future completes immediately if the token was
+   * verified before and is still cached. If the signing key is unknown, refreshes the keys and
+   * retries once.
+   */
   CompletableFuture<Principal> verify(String token, HashCode hash) {
     return issuerKeys
         .current()

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A parsed access control policy file, together with the rate limiter of each principal. Thread-safe. */
+/**
+ * A parsed access control policy file, together with the rate limiter of each principal.
+ * Thread-safe.
+ */
 public final class Policy {
   private static final int MAX_PRINCIPALS = 10_000;
 
@@ -20,9 +23,9 @@ public final class Policy {
       Map<HashCode, Principal> tokens, List<OidcSettings> issuers, TrustedProxies proxies) {}
 
   /** A {@code rate-limits} entry: the requests per second allowed for each matching principal. */
-  record Rate(NamePatterns principals, int perSecond) {}
+  record RateLimitRule(NamePatterns principals, int perSecond) {}
 
-  private record Bucket(String principal, int perSecond) {}
+  private record RateLimiterKey(String principal, int perSecond) {}
 
   /**
    * The grants and rate limit of one principal. {@code rateLimit} is null if the principal has no
@@ -33,27 +36,27 @@ public final class Policy {
   private final Identities identities;
   private final Optional<ConsoleClient> consoleClient;
   private final List<Grant> grants;
-  private final List<Rate> rates;
+  private final List<RateLimitRule> rateLimitRules;
   private final List<String> warnings;
-  private final Cache<Principal, Entitlements> byPrincipal =
+  private final Cache<Principal, Entitlements> entitlementsByPrincipal =
       CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
 
   /**
    * Rate limiters are keyed by principal name, so that renewing a token does not reset its limit.
    */
-  private final Cache<Bucket, RateLimit> buckets =
+  private final Cache<RateLimiterKey, RateLimit> rateLimiters =
       CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
 
   Policy(
       Identities identities,
       Optional<ConsoleClient> consoleClient,
       List<Grant> grants,
-      List<Rate> rates,
+      List<RateLimitRule> rateLimitRules,
       List<String> warnings) {
     this.identities = identities;
     this.consoleClient = consoleClient;
     this.grants = List.copyOf(grants);
-    this.rates = List.copyOf(rates);
+    this.rateLimitRules = List.copyOf(rateLimitRules);
     this.warnings = List.copyOf(warnings);
   }
 
@@ -75,22 +78,24 @@ public final class Policy {
 
   public Entitlements entitlements(Principal principal, long nowNanos) {
     // Try getIfPresent first, because computeIfAbsent takes a lock even for a cached entry.
-    Entitlements cached = byPrincipal.getIfPresent(principal);
+    Entitlements cached = entitlementsByPrincipal.getIfPresent(principal);
     return cached != null
         ? cached
-        : byPrincipal.asMap().computeIfAbsent(principal, key -> select(key, nowNanos));
+        : entitlementsByPrincipal
+            .asMap()
+            .computeIfAbsent(principal, key -> computeEntitlements(key, nowNanos));
   }
 
-  private Entitlements select(Principal principal, long nowNanos) {
+  private Entitlements computeEntitlements(Principal principal, long nowNanos) {
     return new Entitlements(
         new Grants(grants.stream().filter(grant -> principal.matches(grant.principals()))),
-        rates.stream()
+        rateLimitRules.stream()
             .filter(rate -> principal.matches(rate.principals()))
             .findFirst()
-            .map(rate -> new Bucket(principal.name(), rate.perSecond()))
+            .map(rate -> new RateLimiterKey(principal.name(), rate.perSecond()))
             .map(
                 key ->
-                    buckets
+                    rateLimiters
                         .asMap()
                         .computeIfAbsent(key, unused -> new RateLimit(key.perSecond(), nowNanos)))
             .orElse(null));

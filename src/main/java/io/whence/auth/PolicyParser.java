@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 /** Parses the policy format described in docs/security.md. */
 public final class PolicyParser {
   private static final int MAX_BYTES = 1 << 20;
-  private static final String ISSUER_NAME = "[\\w.-]+";
-  private static final String PATTERN =
+  private static final String ISSUER_NAME_REGEX = "[\\w.-]+";
+  private static final String NAME_PATTERN_HINT =
       "a name, a prefix that ends in *, or \"*\"; write several as [a, b]";
-  private static final String NAME = "[\\w.-]*\\*?";
+  private static final String NAME_REGEX = "[\\w.-]*\\*?";
 
   /** Group IDs may contain any character. */
-  private static final String GROUP = "[^*]*\\*?";
+  private static final String GROUP_REGEX = "[^*]*\\*?";
 
   private PolicyParser() {}
 
@@ -44,8 +44,8 @@ public final class PolicyParser {
   }
 
   /**
-   * Parses a policy, and throws {@link InvalidPolicyException} at the first error. Relative
-   * paths are resolved against the directory of {@code file}.
+   * Parses a policy, and throws {@link InvalidPolicyException} at the first error. Relative paths
+   * are resolved against the directory of {@code file}.
    */
   public static Policy parse(byte[] yaml, Path file) {
     YamlValue root = YamlValue.parse(yaml);
@@ -60,7 +60,7 @@ public final class PolicyParser {
         identities,
         consoleClient(root),
         root.items("grants").stream().map(PolicyParser::grant).toList(),
-        root.items("rate-limits").stream().map(PolicyParser::rate).toList(),
+        root.items("rate-limits").stream().map(PolicyParser::rateLimitRule).toList(),
         PolicyWarnings.find(root, identities));
   }
 
@@ -71,7 +71,7 @@ public final class PolicyParser {
       String name = entry.required("name").text("[\\w.@-]+", "letters, digits and . _ @ -");
       YamlValue hash = entry.required("sha256");
       String hex = hash.text("\\p{XDigit}{64}", "the token's SHA-256 hash as 64 hex digits");
-      Principal principal = new Principal("token:" + name, List.of(), Principal.NEVER);
+      Principal principal = new Principal("token:" + name, List.of(), Principal.NEVER_EXPIRES);
       if (tokens.put(HashCode.fromString(hex.toLowerCase(Locale.ROOT)), principal) != null) {
         throw hash.error("another token has the same hash");
       }
@@ -103,21 +103,21 @@ public final class PolicyParser {
     Path keysFile =
         entry
             .optional("keys-file")
-            .map(path -> path.as(file::resolveSibling, "a path"))
+            .map(path -> path.parseWith(file::resolveSibling, "a path"))
             .orElse(null);
     YamlValue issuer = entry.required("issuer");
     return new OidcSettings(
         entry
             .optional("name")
-            .map(name -> "@" + name.text(ISSUER_NAME, "letters, digits and . _ -"))
+            .map(name -> "@" + name.text(ISSUER_NAME_REGEX, "letters, digits and . _ -"))
             .orElse(""),
         keysFile != null
             ? issuer.text()
-            : issuer.as(OidcSettings::secureUrl, "an https URL, or http on loopback"),
-        texts(entry.requiredItems("audience")),
+            : issuer.parseWith(OidcSettings::requireSecureUrl, "an https URL, or http on loopback"),
+        textValues(entry.requiredItems("audience")),
         entry.optional("name-claim").map(YamlValue::text).orElse("sub"),
         entry.optional("roles-claim").isPresent()
-            ? texts(entry.requiredItems("roles-claim"))
+            ? textValues(entry.requiredItems("roles-claim"))
             : List.of("groups"),
         keysFile);
   }
@@ -133,7 +133,7 @@ public final class PolicyParser {
         .map(entry -> ConsoleClient.parse(entry.required("console"), entry.required("issuer")));
   }
 
-  private static List<String> texts(List<YamlValue> items) {
+  private static List<String> textValues(List<YamlValue> items) {
     return items.stream().map(YamlValue::text).toList();
   }
 
@@ -145,7 +145,7 @@ public final class PolicyParser {
         certificates.add(principal(entry));
       } else {
         subnets.add(
-            entry.as(
+            entry.parseWith(
                 TrustedProxies.Subnet::parse,
                 "an IP address, a CIDR range, cert:SUBJECT or spiffe://ID"));
       }
@@ -165,9 +165,9 @@ public final class PolicyParser {
     return new Grant(
         principals(entry),
         permissions,
-        patterns(entry.requiredItems("sources"), NAME),
-        patterns(entry.items("topics"), NAME),
-        patterns(entry.items("groups"), GROUP));
+        patterns(entry.requiredItems("sources"), NAME_REGEX),
+        patterns(entry.items("topics"), NAME_REGEX),
+        patterns(entry.items("groups"), GROUP_REGEX));
   }
 
   private static Permission permission(YamlValue item) {
@@ -176,17 +176,18 @@ public final class PolicyParser {
     return Permission.values()[labels.indexOf(label)];
   }
 
-  private static Policy.Rate rate(YamlValue entry) {
+  private static Policy.RateLimitRule rateLimitRule(YamlValue entry) {
     entry.allowKeys("principals", "requests-per-second");
     String rate =
         entry
             .required("requests-per-second")
             .text("[1-9]\\d{0,6}", "a whole number from 1 to 9999999");
-    return new Policy.Rate(principals(entry), Integer.parseInt(rate));
+    return new Policy.RateLimitRule(principals(entry), Integer.parseInt(rate));
   }
 
   private static NamePatterns patterns(List<YamlValue> items, String regex) {
-    return new NamePatterns(items.stream().map(item -> item.text(regex, PATTERN)).toList());
+    return new NamePatterns(
+        items.stream().map(item -> item.text(regex, NAME_PATTERN_HINT)).toList());
   }
 
   private static NamePatterns principals(YamlValue entry) {
@@ -197,10 +198,12 @@ public final class PolicyParser {
   static String principal(YamlValue item) {
     String name =
         item.text(
-            "anonymous|(token:|(oidc|role)(@" + ISSUER_NAME + ")?:|cert:|spiffe://)(\\*|[^*]+\\*?)",
+            "anonymous|(token:|(oidc|role)(@"
+                + ISSUER_NAME_REGEX
+                + ")?:|cert:|spiffe://)(\\*|[^*]+\\*?)",
             "token:NAME, oidc:NAME, role:NAME, \"cert:SUBJECT\", spiffe://ID or anonymous, with * only at the end");
     return name.startsWith("cert:") && !name.endsWith("*")
-        ? item.as(
+        ? item.parseWith(
             text -> SubjectNames.normalized(text.substring("cert:".length())),
             "a subject such as \"cert:CN=billing,O=Example\"")
         : name;

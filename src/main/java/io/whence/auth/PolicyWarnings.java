@@ -15,12 +15,13 @@ import java.util.stream.Stream;
  */
 final class PolicyWarnings {
   /**
-   * The placeholder hash from the documentation, and the hashes of an empty token with and without a trailing newline.
+   * The placeholder hash from the documentation, and the hashes of an empty token with and without
+   * a trailing newline.
    */
   private static final Set<String> PLACEHOLDER_HASHES =
       Set.of("0".repeat(64), sha256(""), sha256("\n"));
 
-  private static final String LIST_SYNTAX = "this is one name; write several as [a, b]";
+  private static final String LIST_SYNTAX_HINT = "this is one name; write several as [a, b]";
 
   private final List<String> warnings = new ArrayList<>();
   private final Policy.Identities identities;
@@ -33,17 +34,18 @@ final class PolicyWarnings {
 
   static List<String> find(YamlValue root, Policy.Identities identities) {
     PolicyWarnings checks = new PolicyWarnings(identities, root.items("grants"));
-    checks.tokens(root.items("tokens"));
-    checks.keyFiles(root.items("oidc"));
-    root.items("trusted-proxies").forEach(checks::proxy);
-    checks.grants.forEach(checks::grant);
-    checks.rateLimits(root.items("rate-limits"));
+    checks.checkTokens(root.items("tokens"));
+    checks.checkKeysFiles(root.items("oidc"));
+    root.items("trusted-proxies").forEach(checks::checkProxy);
+    checks.grants.forEach(checks::checkGrant);
+    checks.checkRateLimits(root.items("rate-limits"));
     return checks.warnings;
   }
 
-  private void tokens(List<YamlValue> tokens) {
+  private void checkTokens(List<YamlValue> tokens) {
     NamePatterns grantedPrincipals =
-        new NamePatterns(grants.stream().flatMap(grant -> texts(grant, "principals")).toList());
+        new NamePatterns(
+            grants.stream().flatMap(grant -> textValues(grant, "principals")).toList());
     for (YamlValue token : tokens) {
       YamlValue name = token.required("name");
       YamlValue hash = token.required("sha256");
@@ -56,9 +58,10 @@ final class PolicyWarnings {
   }
 
   /**
-   * Checks that each OIDC issuer's keys file is readable. An unreadable file is only a warning, because a policy is often validated on a machine other than the server.
+   * Checks that each OIDC issuer's keys file is readable. An unreadable file is only a warning,
+   * because a policy is often validated on a machine other than the server.
    */
-  private void keyFiles(List<YamlValue> issuers) {
+  private void checkKeysFiles(List<YamlValue> issuers) {
     for (int i = 0; i < issuers.size(); i++) {
       Path file = identities.issuers().get(i).keysFile();
       try {
@@ -71,16 +74,16 @@ final class PolicyWarnings {
     }
   }
 
-  private void proxy(YamlValue proxy) {
+  private void checkProxy(YamlValue proxy) {
     warnIf(
         proxy.text().matches("[\\p{XDigit}.:]+/0+|(cert:|spiffe://)\\*"),
         proxy,
         "every such client can claim any certificate identity; list only the proxies");
   }
 
-  private void grant(YamlValue grant) {
-    grant.items("principals").forEach(this::principal);
-    grant.items("permissions").forEach(permission -> permission(grant, permission));
+  private void checkGrant(YamlValue grant) {
+    grant.items("principals").forEach(this::checkPrincipal);
+    grant.items("permissions").forEach(permission -> checkPermission(grant, permission));
     for (YamlValue source : grant.items("sources")) {
       warnIf(
           !source.text().matches("([a-z0-9][a-z0-9-]*)?\\*?"),
@@ -97,7 +100,7 @@ final class PolicyWarnings {
             name.text().endsWith("-.*") || name.text().endsWith("_.*"),
             name,
             "patterns are not regular expressions; remove the dot before the *");
-        warnIf(name.text().contains(", "), name, LIST_SYNTAX);
+        warnIf(name.text().contains(", "), name, LIST_SYNTAX_HINT);
         warnIf(
             name.text().matches(".*[\u00A0\u2018\u2019\u201C\u201D].*"),
             name,
@@ -106,7 +109,7 @@ final class PolicyWarnings {
     }
   }
 
-  private void permission(YamlValue grant, YamlValue permission) {
+  private void checkPermission(YamlValue grant, YamlValue permission) {
     String label = permission.text();
     if (label.equals("commit") || label.equals("reset")) {
       // These permissions are needed on both a group and a topic. Two separate grants may provide
@@ -115,7 +118,7 @@ final class PolicyWarnings {
         warnIf(
             grants.stream()
                 .filter(other -> !other.items(key).isEmpty())
-                .flatMap(other -> texts(other, "permissions"))
+                .flatMap(other -> textValues(other, "permissions"))
                 .noneMatch(other -> other.equals(label) || other.equals("reset")),
             permission,
             "'" + label + "' needs both topics and groups, but no grant gives it any " + key);
@@ -127,15 +130,15 @@ final class PolicyWarnings {
           "'" + label + "' applies to topics, but this grant lists none");
     }
     warnIf(
-        !label.equals("lookup") && texts(grant, "principals").anyMatch("anonymous"::equals),
+        !label.equals("lookup") && textValues(grant, "principals").anyMatch("anonymous"::equals),
         permission,
         "clients without credentials get '" + label + "'");
   }
 
-  private void principal(YamlValue principal) {
+  private void checkPrincipal(YamlValue principal) {
     String name = principal.text();
     if (name.matches(".*, *(anonymous|(token|oidc|role|cert|spiffe)[:@].*)")) {
-      warnings.add(principal.warning(LIST_SYNTAX));
+      warnings.add(principal.warning(LIST_SYNTAX_HINT));
     } else if (name.startsWith("token:")) {
       NamePatterns pattern = new NamePatterns(List.of(name));
       warnIf(
@@ -158,12 +161,12 @@ final class PolicyWarnings {
     }
   }
 
-  private void rateLimits(List<YamlValue> limits) {
+  private void checkRateLimits(List<YamlValue> limits) {
     List<String> earlierPrincipals = new ArrayList<>();
     for (YamlValue limit : limits) {
       NamePatterns earlierPatterns = new NamePatterns(earlierPrincipals);
       for (YamlValue principal : limit.items("principals")) {
-        principal(principal);
+        checkPrincipal(principal);
         String name = PolicyParser.principal(principal);
         warnIf(
             earlierPatterns.matches(name),
@@ -180,7 +183,7 @@ final class PolicyWarnings {
     }
   }
 
-  private static Stream<String> texts(YamlValue entry, String key) {
+  private static Stream<String> textValues(YamlValue entry, String key) {
     return entry.items(key).stream().map(YamlValue::text);
   }
 

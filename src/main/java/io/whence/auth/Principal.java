@@ -8,11 +8,12 @@ import java.util.List;
  *
  * @param aliases other names that grants can match: OIDC roles, or a certificate's subject
  * @param expiresAtMs when the credential expires, in epoch milliseconds
- * @param denialHint text added to permission-denied errors to explain why the credential has no roles; empty if there is nothing to explain
+ * @param denialHint text added to permission-denied errors to explain why the credential has no
+ *     roles; empty if there is nothing to explain
  */
 public record Principal(String name, List<String> aliases, long expiresAtMs, String denialHint) {
-  static final long NEVER = Long.MAX_VALUE;
-  public static final Principal ANONYMOUS = new Principal("anonymous", List.of(), NEVER);
+  static final long NEVER_EXPIRES = Long.MAX_VALUE;
+  public static final Principal ANONYMOUS = new Principal("anonymous", List.of(), NEVER_EXPIRES);
 
   public Principal {
     aliases = List.copyOf(aliases);

@@ -2,7 +2,10 @@ package io.whence.auth;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A lock-free token bucket rate limiter whose capacity is one second's worth of permits. Thread-safe. */
+/**
+ * A lock-free token bucket rate limiter whose capacity is one second's worth of permits.
+ * Thread-safe.
+ */
 public final class RateLimit {
   private static final long SECOND_NANOS = 1_000_000_000;
 
@@ -16,7 +19,10 @@ public final class RateLimit {
     fullAtNanos = new AtomicLong(nowNanos);
   }
 
-  /** Tries to acquire a permit. Returns 0 on success, or otherwise the number of nanoseconds until a permit is available. */
+  /**
+   * Tries to acquire a permit. Returns 0 on success, or otherwise the number of nanoseconds until a
+   * permit is available.
+   */
   public long tryAcquire(long nowNanos) {
     while (true) {
       long fullAt = fullAtNanos.get();

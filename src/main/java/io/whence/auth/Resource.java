@@ -2,7 +2,10 @@ package io.whence.auth;
 
 import java.util.Locale;
 
-/** A resource that is subject to access control: a source (a configured data source, such as a Kafka cluster), or a topic or consumer group in that source. */
+/**
+ * A resource that is subject to access control: a source (a configured data source, such as a Kafka
+ * cluster), or a topic or consumer group in that source.
+ */
 public record Resource(Type type, String source, String name) {
   /** The types of resource on which a policy can grant permissions. */
   public enum Type {

@@ -14,7 +14,10 @@ import javax.security.auth.x500.X500Principal;
  * IllegalArgumentException} for text that is not a distinguished name.
  */
 final class SubjectNames {
-  /** The subject attributes that OpenSSL and Envoy print by name but that the RFC 2253 format prints as an OID. */
+  /**
+   * The subject attributes that OpenSSL and Envoy print by name but that the RFC 2253 format prints
+   * as an OID.
+   */
   private static final Map<String, String> NAMES_BY_OID =
       Map.ofEntries(
           entry("2.5.4.4", "SN"),

@@ -31,8 +31,9 @@ record TokenClaims(OidcSettings settings, Map<String, Object> claims) {
   }
 
   /**
-   * Rejects the token if its {@code email_verified} claim is present and not true. A token without the claim is accepted, as in Kubernetes. Some issuers send
-   * the claim as a string instead of a boolean.
+   * Rejects the token if its {@code email_verified} claim is present and not true. A token without
+   * the claim is accepted, as in Kubernetes. Some issuers send the claim as a string instead of a
+   * boolean.
    */
   private void requireVerifiedEmail() {
     if (claims.containsKey(EMAIL_VERIFIED)
@@ -52,7 +53,11 @@ record TokenClaims(OidcSettings settings, Map<String, Object> claims) {
         : "";
   }
 
-  /** Returns whether the token has a group overage marker. When a user is in too many groups, Microsoft Entra ID omits the group list and sends such a marker instead: either an OIDC distributed claim or the {@code hasgroups} claim. */
+  /**
+   * Returns whether the token has a group overage marker. When a user is in too many groups,
+   * Microsoft Entra ID omits the group list and sends such a marker instead: either an OIDC
+   * distributed claim or the {@code hasgroups} claim.
+   */
   private boolean hasGroupOverage() {
     return (claims.get("_claim_names") instanceof Map<?, ?> distributed
             && settings.rolesClaims().stream().anyMatch(distributed::containsKey))

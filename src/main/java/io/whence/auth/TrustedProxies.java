@@ -21,7 +21,10 @@ record TrustedProxies(List<Subnet> subnets, NamePatterns certificates) {
   }
 
   record Subnet(int addressBytes, int hostBits, BigInteger network) {
-    /** Parses an IP address or a CIDR range. Host names are rejected, so that trusting a proxy never depends on DNS. */
+    /**
+     * Parses an IP address or a CIDR range. Host names are rejected, so that trusting a proxy never
+     * depends on DNS.
+     */
     static Subnet parse(String text) {
       String[] parts = text.split("/", 2);
       byte[] address = InetAddresses.forString(parts[0]).getAddress();

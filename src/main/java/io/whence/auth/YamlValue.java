@@ -21,8 +21,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
- * Wraps a YAML node and includes its line number in validation errors. Scalars are never converted to booleans or
- * numbers, so {@code no} and {@code 007} are valid names.
+ * Wraps a YAML node and includes its line number in validation errors. Scalars are never converted
+ * to booleans or numbers, so {@code no} and {@code 007} are valid names.
  *
  * @param label the YAML key under which the node appears, used as the prefix of error messages
  */
@@ -50,7 +50,8 @@ record YamlValue(String label, Node node) {
 
   /**
    * Returns a hint if the file contains a non-breaking space, which is common in text pasted from a
-   * web page. The hint is needed because the YAML parser reports the resulting syntax error on the wrong line.
+   * web page. The hint is needed because the YAML parser reports the resulting syntax error on the
+   * wrong line.
    */
   private static String nonBreakingSpaceHint(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
@@ -66,7 +67,8 @@ record YamlValue(String label, Node node) {
   }
 
   /**
-   * Formats a warning with its line and column. The warning omits the value, because the value could be a secret that was pasted in the wrong place.
+   * Formats a warning with its line and column. The warning omits the value, because the value
+   * could be a secret that was pasted in the wrong place.
    */
   String warning(String problem) {
     Mark start = node.getStartMark();
@@ -106,7 +108,10 @@ record YamlValue(String label, Node node) {
     return optional(key).orElseThrow(() -> error("'" + key + "' is missing"));
   }
 
-  /** Returns the list items under a key, or an empty list if the key is absent. A single value is treated as a list of one item. */
+  /**
+   * Returns the list items under a key, or an empty list if the key is absent. A single value is
+   * treated as a list of one item.
+   */
   List<YamlValue> items(String key) {
     Node value = optional(key).map(YamlValue::node).orElse(null);
     if (value == null || value.getTag().equals(Tag.NULL)) {
@@ -139,7 +144,7 @@ record YamlValue(String label, Node node) {
   }
 
   /** Converts the text with a parser that throws {@link IllegalArgumentException}. */
-  <T> T as(Function<String, T> parser, String expected) {
+  <T> T parseWith(Function<String, T> parser, String expected) {
     try {
       return parser.apply(text());
     } catch (IllegalArgumentException e) {

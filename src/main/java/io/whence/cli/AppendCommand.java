@@ -13,7 +13,7 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
@@ -32,7 +32,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Appends a single record, or one record per line of standard input. Sends batches sequentially and stops when the server rejects a batch. Not thread-safe.
+ * Appends a single record, or one record per line of standard input. Sends batches sequentially and
+ * stops when the server rejects a batch. Not thread-safe.
  */
 @Command(
     name = "append",
@@ -49,8 +50,8 @@ final class AppendCommand implements Callable<Integer> {
     zstd
   }
 
-  private static final int BATCH_RECORDS = 1_000;
-  private static final int BATCH_BYTES = 512 << 10;
+  private static final int MAX_BATCH_RECORDS = 1_000;
+  private static final int MAX_BATCH_BYTES = 512 << 10;
   private static final int MAX_LINE_MEBIBYTES = 128;
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
@@ -117,7 +118,7 @@ final class AppendCommand implements Callable<Integer> {
     for (Optional<ByteString> line = lines.next(); line.isPresent(); line = lines.next()) {
       ByteString contents = line.get();
       boolean full =
-          batch.getRecordsCount() == BATCH_RECORDS || bytes + contents.size() > BATCH_BYTES;
+          batch.getRecordsCount() == MAX_BATCH_RECORDS || bytes + contents.size() > MAX_BATCH_BYTES;
       if (full && batch.getRecordsCount() > 0) {
         if (!send(client, batch, results)) {
           return;
@@ -165,16 +166,20 @@ final class AppendCommand implements Callable<Integer> {
     long appended = 0;
     for (AppendResult result : results.getResultsList()) {
       if (result.hasError()) {
-        failures.failed(target.topic(), result.getPartition(), result.getError());
+        failures.addFailure(target.topic(), result.getPartition(), result.getError());
       } else {
         appended += result.getRange().getEndOffset() - result.getRange().getStartOffset();
       }
     }
-    output.info("appended " + TopicWords.count(appended, "record") + describeOffsets(results));
+    output.info(
+        "appended " + TopicSummaryText.count(appended, "record") + describeOffsets(results));
     failures.printFailures(output);
   }
 
-  /** Describes the partition and the first and last appended offsets. The offsets in between may include records from other producers. */
+  /**
+   * Describes the partition and the first and last appended offsets. The offsets in between may
+   * include records from other producers.
+   */
   private String describeOffsets(AppendResponse.Builder results) {
     long first = -1;
     long end = -1;

@@ -2,7 +2,7 @@ package io.whence.cli;
 
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.ScanSize;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.BoundedResult;
 import io.whence.v1.OffsetRange;
 import io.whence.v1.TimestampAnswer;
@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Finds the bounded results in a lookup response and describes them to the user. A "bounded" result is one that may be incomplete, because the server stopped scanning for late (out-of-order) records before it had searched every offset.
+ * Finds the bounded results in a lookup response and describes them to the user. A "bounded" result
+ * is one that may be incomplete, because the server stopped scanning for late (out-of-order)
+ * records before it had searched every offset.
  */
 final class BoundedResults {
   private BoundedResults() {}
@@ -45,7 +47,7 @@ final class BoundedResults {
   }
 
   /** Prints a single note that summarizes the bounded results of all queries, if there are any. */
-  static void printCaveat(Stream<Map<Integer, BoundedResult>> queries, OutputOptions output) {
+  static void printSummaryNote(Stream<Map<Integer, BoundedResult>> queries, OutputOptions output) {
     List<BoundedResult> results = queries.flatMap(query -> query.values().stream()).toList();
     if (results.isEmpty()) {
       return;
@@ -64,7 +66,7 @@ final class BoundedResults {
     output.note(
         "bounded result: the scan stopped "
             + (atMaxLateness && unsearched > 0 ? "at --max-lateness in " : "early in ")
-            + TopicWords.count(results.size(), "partition")
+            + TopicSummaryText.count(results.size(), "partition")
             + (unsearched == 0
                 ? ". The offsets are exact."
                 : ", leaving "

@@ -6,7 +6,7 @@ import io.whence.cli.options.TopicNameOption;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.CreateTopicRequest;
 import io.whence.v1.CreateTopicResponse;
 import java.util.Map;
@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Creates a topic in Kafka or in the embedded source (the logs that the Whence server stores itself). Not thread-safe. */
+/**
+ * Creates a topic in Kafka or in the embedded source (the logs that the Whence server stores
+ * itself). Not thread-safe.
+ */
 @Command(
     name = "create",
     description = "Create a topic in the embedded source or a writable Kafka source.",
@@ -54,7 +57,7 @@ final class CreateCommand implements Callable<Integer> {
       if (output.json()) {
         output.printJson(response);
       } else {
-        output.line("created " + TopicWords.of(response.getTopic()));
+        output.line("created " + TopicSummaryText.of(response.getTopic()));
       }
       return ExitCode.SUCCESS;
     }

@@ -3,11 +3,11 @@ package io.whence.cli;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TopicNameOption;
-import io.whence.cli.output.Consent;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.UserConfirmation;
 import io.whence.v1.DeleteTopicRequest;
 import io.whence.v1.DeleteTopicResponse;
 import java.util.concurrent.Callable;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 final class DeleteCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
-  @Mixin private Consent consent = new Consent();
+  @Mixin private UserConfirmation consent = new UserConfirmation();
   @Mixin private TopicNameOption target = new TopicNameOption();
 
   @Option(
@@ -36,7 +36,8 @@ final class DeleteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    consent.require("This deletes topic '" + target.topic() + "' and all its records", output);
+    consent.requireConfirmation(
+        "This deletes topic '" + target.topic() + "' and all its records", output);
     DeleteTopicRequest request =
         DeleteTopicRequest.newBuilder()
             .setSource(server.source())
@@ -48,7 +49,7 @@ final class DeleteCommand implements Callable<Integer> {
       if (output.json()) {
         output.printJson(response);
       } else {
-        output.line("deleted " + TopicWords.of(response.getTopic()));
+        output.line("deleted " + TopicSummaryText.of(response.getTopic()));
       }
       return ExitCode.SUCCESS;
     }

@@ -72,11 +72,11 @@ final class DescribeCommand implements Callable<Integer> {
             .setIncludeTimestampReport(timestamps)
             .build();
     try (Client client = server.connect()) {
-      useRegistry(client);
+      configureSchemaRegistry(client);
       DescribeTopicResponse response =
-          withAvailableReports(client.log(log -> log.describeTopic(request)));
-      Optional<ClockReport> eventTimeReport =
-          Optional.ofNullable(eventTime).map(spec -> ClockReport.of(client, response, spec));
+          withoutUnindexedTimestampReports(client.log(log -> log.describeTopic(request)));
+      Optional<EventTimeReport> eventTimeReport =
+          Optional.ofNullable(eventTime).map(spec -> EventTimeReport.of(client, response, spec));
       if (output.json()) {
         eventTimeReport.ifPresentOrElse(
             report -> report.printJson(output, response), () -> output.printJson(response));
@@ -95,9 +95,11 @@ final class DescribeCommand implements Callable<Integer> {
   }
 
   /**
-   * If --event-time is given, removes the timestamp reports that failed because Whence does not replicate and index the partition (the NOT_FOLLOWED error). Sampling event times works without an index, so the command should still succeed.
+   * If --event-time is given, removes the timestamp reports that failed because Whence does not
+   * replicate and index the partition (the NOT_FOLLOWED error). Sampling event times works without
+   * an index, so the command should still succeed.
    */
-  private DescribeTopicResponse withAvailableReports(DescribeTopicResponse response) {
+  private DescribeTopicResponse withoutUnindexedTimestampReports(DescribeTopicResponse response) {
     if (eventTime == null) {
       return response;
     }
@@ -111,7 +113,7 @@ final class DescribeCommand implements Callable<Integer> {
     return filtered.build();
   }
 
-  private void useRegistry(Client client) {
+  private void configureSchemaRegistry(Client client) {
     if (eventTime != null && client.local().isPresent()) {
       client.local().get().useRegistry(Optional.ofNullable(registry));
     } else if (registry != null) {

@@ -8,7 +8,7 @@ import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.DamagedRange;
 import io.whence.v1.DescribeTopicResponse;
 import io.whence.v1.PartitionDescription;
@@ -17,39 +17,43 @@ import io.whence.v1.SegmentDescription;
 import io.whence.v1.TimestampHealth;
 import java.util.TreeMap;
 
-/** Prints a DescribeTopic response as tables. The note "followed from N" means that Whence replicates the partition only from offset N onward. The "disorder" column is the largest amount by which a timestamp is older than that of an earlier record. Immutable. */
+/**
+ * Prints a DescribeTopic response as tables. The note "followed from N" means that Whence
+ * replicates the partition only from offset N onward. The "disorder" column is the largest amount
+ * by which a timestamp is older than that of an earlier record. Immutable.
+ */
 record DescribeTables(OutputOptions output, TimeDisplay times) {
 
   void print(DescribeTopicResponse response) {
-    output.line(TopicWords.of(response.getTopic()), TextStyle.BOLD);
+    output.line(TopicSummaryText.of(response.getTopic()), TextStyle.BOLD);
     new TreeMap<>(response.getConfigMap())
         .forEach(
             (key, value) ->
                 output.line(DisplayText.printable("  " + key + "=" + value), TextStyle.DIM));
     new IndexSummary(output, times).print(response);
     output.line("");
-    output.table(partitions(response));
+    output.table(partitionTable(response));
     IndexTable index = new IndexTable(output, times);
     index.print(response.getPartitionsList());
     index.printReplicas(response.getPartitionsList());
     Tally failures = new Tally();
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.hasError()) {
-        failures.failed(
+        failures.addFailure(
             response.getTopic().getTopic(), partition.getPartition(), partition.getError());
       }
       partition.getDamagesList().forEach(corruption -> printCorruption(partition, corruption));
       if (partition.getSegmentsCount() > 0) {
         output.line("");
         output.line("partition " + partition.getPartition(), TextStyle.BOLD);
-        output.table(segments(partition));
+        output.table(segmentTable(partition));
       }
     }
     new TimestampTable(output, times).print(response, failures);
     failures.printFailures(output);
   }
 
-  private TextTable partitions(DescribeTopicResponse response) {
+  private TextTable partitionTable(DescribeTopicResponse response) {
     String zone = " (" + times.zoneName() + ")";
     TextTable table =
         new TextTable(
@@ -76,7 +80,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
           IndexTable.isUnindexed(partition) ? "" : timestampStats.getRecordCount(),
           IndexTable.isUnindexed(partition) ? "" : partition.getSizeBytes(),
           partition.getSegmentCount(),
-          inMemory(partition),
+          inMemorySegmentsCell(partition),
           time(timestampStats.hasMinTimestampMs(), timestampStats.getMinTimestampMs()),
           time(timestampStats.hasMaxTimestampMs(), timestampStats.getMaxTimestampMs()),
           timestampStats.getMaxDisorderMs() == 0
@@ -87,14 +91,14 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
     return table;
   }
 
-  private static Cell inMemory(PartitionDescription partition) {
+  private static Cell inMemorySegmentsCell(PartitionDescription partition) {
     PreloadState preload = partition.getPreload();
     return preload.getUnloadedSegmentCount() == 0
         ? Cell.of(partition.hasPreload() && !IndexTable.isUnindexed(partition) ? "all" : "")
         : Cell.of(String.valueOf(preload.getLoadedSegmentCount()));
   }
 
-  private TextTable segments(PartitionDescription partition) {
+  private TextTable segmentTable(PartitionDescription partition) {
     TextTable table =
         new TextTable(
             TextTable.right("base offset"),

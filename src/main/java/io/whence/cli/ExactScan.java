@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  * This class resends the lookup with the resume tokens until every result is complete. Immutable.
  */
 record ExactScan(Client client, OutputOptions output) {
-  private static final int MAX_STALLED_STEPS = 5;
+  private static final int MAX_STALLED_REQUESTS = 5;
   private static final int BAR_WIDTH = 20;
 
   ResolveTimestampResponse complete(
@@ -45,7 +45,7 @@ record ExactScan(Client client, OutputOptions output) {
       resumeUntilExact(
           result.getTopic(),
           () -> BoundedResults.of(result.build()),
-          () -> overBudget(result.build()),
+          () -> findPartitionsOverBudget(result.build()),
           request.getScan(),
           (partitions, scan) -> {
             ResolveTimestampRequest nextRequest =
@@ -63,7 +63,9 @@ record ExactScan(Client client, OutputOptions output) {
                 client.resolver(resolver -> resolver.resolveTimestamp(nextRequest)).getResults(0);
             List<TimestampAnswer> answers =
                 merge(
-                    result.getAnswersList(), nextResult.getAnswersList(), TimestampAnswer::getPartition);
+                    result.getAnswersList(),
+                    nextResult.getAnswersList(),
+                    TimestampAnswer::getPartition);
             result.clearAnswers();
             if (nextResult.hasError()) {
               result.setError(nextResult.getError());
@@ -75,13 +77,14 @@ record ExactScan(Client client, OutputOptions output) {
     return response.build();
   }
 
-  ResolveWindowResponse complete(ResolveWindowRequest request, ResolveWindowResponse firstResponse) {
+  ResolveWindowResponse complete(
+      ResolveWindowRequest request, ResolveWindowResponse firstResponse) {
     ResolveWindowResponse.Builder response = firstResponse.toBuilder();
     for (WindowQueryResult.Builder result : response.getResultsBuilderList()) {
       resumeUntilExact(
           result.getTopic(),
           () -> BoundedResults.of(result.build()),
-          () -> overBudget(result.build()),
+          () -> findPartitionsOverBudget(result.build()),
           request.getScan(),
           (partitions, scan) -> {
             ResolveWindowRequest nextRequest =
@@ -93,13 +96,16 @@ record ExactScan(Client client, OutputOptions output) {
                         WindowQuery.newBuilder()
                             .setTopic(result.getTopic())
                             .addAllPartitions(partitions)
-                            .setFrom(epoch(result.getFromMs()))
-                            .setTo(epoch(result.getToMs())))
+                            .setFrom(timePoint(result.getFromMs()))
+                            .setTo(timePoint(result.getToMs())))
                     .build();
             WindowQueryResult nextResult =
                 client.resolver(resolver -> resolver.resolveWindow(nextRequest)).getResults(0);
             List<WindowAnswer> answers =
-                merge(result.getAnswersList(), nextResult.getAnswersList(), WindowAnswer::getPartition);
+                merge(
+                    result.getAnswersList(),
+                    nextResult.getAnswersList(),
+                    WindowAnswer::getPartition);
             result.clearAnswers();
             if (nextResult.hasError()) {
               result.setError(nextResult.getError());
@@ -128,7 +134,7 @@ record ExactScan(Client client, OutputOptions output) {
         long remaining =
             pending.values().stream().mapToLong(BoundedResult::getRemainingOffsets).sum();
         stalledRequests = remaining < minRemaining ? 0 : stalledRequests + 1;
-        if (stalledRequests == MAX_STALLED_STEPS) {
+        if (stalledRequests == MAX_STALLED_REQUESTS) {
           throw new CallFailedException(
               client.server(),
               Status.RESOURCE_EXHAUSTED
@@ -142,7 +148,7 @@ record ExactScan(Client client, OutputOptions output) {
         total = Math.max(total, remaining);
         showProgress(topic, remaining, total);
         int overBudgetCount = partitionsOverBudget.get().size();
-        sendRequest.accept(List.copyOf(pending.keySet()), resume(scan, pending));
+        sendRequest.accept(List.copyOf(pending.keySet()), withResumeTokens(scan, pending));
         if (partitionsOverBudget.get().size() > overBudgetCount) {
           scan = retryOverBudget(partitionsOverBudget, scan, sendRequest);
         }
@@ -179,7 +185,8 @@ record ExactScan(Client client, OutputOptions output) {
     output.progress("[" + bar + "] " + remaining + " offsets left in " + topic);
   }
 
-  private static ScanOptions resume(ScanOptions options, Map<Integer, BoundedResult> pending) {
+  private static ScanOptions withResumeTokens(
+      ScanOptions options, Map<Integer, BoundedResult> pending) {
     return options.toBuilder()
         .addAllResumeTokens(pending.values().stream().map(BoundedResult::getResumeToken).toList())
         .build();
@@ -194,14 +201,14 @@ record ExactScan(Client client, OutputOptions output) {
         .toList();
   }
 
-  private static List<Integer> overBudget(TimestampQueryResult result) {
+  private static List<Integer> findPartitionsOverBudget(TimestampQueryResult result) {
     return result.getAnswersList().stream()
         .filter(answer -> ScanBudgetOption.wasExceeded(answer.getError()))
         .map(TimestampAnswer::getPartition)
         .toList();
   }
 
-  private static List<Integer> overBudget(WindowQueryResult result) {
+  private static List<Integer> findPartitionsOverBudget(WindowQueryResult result) {
     return result.getAnswersList().stream()
         .filter(answer -> ScanBudgetOption.wasExceeded(answer.getError()))
         .map(WindowAnswer::getPartition)
@@ -214,17 +221,17 @@ record ExactScan(Client client, OutputOptions output) {
    */
   private static Position withAbsoluteTime(Position position, long epochMs) {
     if (position.hasAtOrBefore()) {
-      return position.toBuilder().setAtOrBefore(epoch(epochMs)).build();
+      return position.toBuilder().setAtOrBefore(timePoint(epochMs)).build();
     }
     if (position.hasAllAfter()) {
-      return position.toBuilder().setAllAfter(epoch(epochMs)).build();
+      return position.toBuilder().setAllAfter(timePoint(epochMs)).build();
     }
     return position.hasAtOrAfter()
-        ? position.toBuilder().setAtOrAfter(epoch(epochMs)).build()
+        ? position.toBuilder().setAtOrAfter(timePoint(epochMs)).build()
         : position;
   }
 
-  private static TimePoint epoch(long epochMs) {
+  private static TimePoint timePoint(long epochMs) {
     return TimePoint.newBuilder().setEpochMs(epochMs).build();
   }
 }

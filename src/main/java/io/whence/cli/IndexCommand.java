@@ -6,11 +6,11 @@ import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
 import io.whence.cli.options.TopicNameOption;
 import io.whence.cli.output.BadInputException;
-import io.whence.cli.output.Consent;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.UserConfirmation;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
 import io.whence.v1.DownloadEstimate;
@@ -27,7 +27,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The parent of the commands that start indexing a topic and drop its index. They apply only to a server that is configured to index topics on demand.
+ * The parent of the commands that start indexing a topic and drop its index. They apply only to a
+ * server that is configured to index topics on demand.
  */
 @Command(
     name = "index",
@@ -46,7 +47,7 @@ final class IndexCommand {
       footerHeading = HelpLayout.EXAMPLE,
       footer = "  whence index start orders --from '2d ago' --dry-run")
   static final class Start implements Callable<Integer> {
-    private static final long LARGE_BYTES = 10_000_000_000L;
+    private static final long CONFIRMATION_THRESHOLD_BYTES = 10_000_000_000L;
 
     @Mixin private ServerOptions server = new ServerOptions();
     @Mixin private OutputOptions output = new OutputOptions();
@@ -89,7 +90,7 @@ final class IndexCommand {
         if (dryRun && output.json()) {
           output.printJson(description.getIndex());
         } else if (dryRun) {
-          output.line(estimate(description.getIndex()));
+          output.line(describeEstimate(description.getIndex()));
         } else {
           confirm(description.getIndex());
           start(client, fromMs);
@@ -98,10 +99,10 @@ final class IndexCommand {
       }
     }
 
-    private static String estimate(TopicIndex index) {
+    private static String describeEstimate(TopicIndex index) {
       return "indexing downloads "
           + (index.hasEstimate()
-              ? IndexSummary.cost(index.getEstimate())
+              ? IndexSummary.formatDownloadSize(index.getEstimate())
               : "an unknown size (the brokers did not respond)")
           + ", and then every new record";
     }
@@ -111,16 +112,18 @@ final class IndexCommand {
       boolean isSmallDownload =
           index.hasEstimate()
               && estimate.getUnsizedPartitionCount() == 0
-              && estimate.getSizeBytes() <= LARGE_BYTES;
+              && estimate.getSizeBytes() <= CONFIRMATION_THRESHOLD_BYTES;
       if (isSmallDownload || confirmed) {
         if (!output.json()) {
-          output.line(estimate(index));
+          output.line(describeEstimate(index));
         }
-      } else if (!Consent.canPrompt()) {
+      } else if (!UserConfirmation.canPrompt()) {
         throw new BadInputException(
             "--yes",
-            estimate(index) + ". Nothing was started; set a later --from, or add --yes to confirm");
-      } else if (!Consent.isGranted(estimate(index) + ". Continue?", output)) {
+            describeEstimate(index)
+                + ". Nothing was started; set a later --from, or add --yes to confirm");
+      } else if (!UserConfirmation.promptForConfirmation(
+          describeEstimate(index) + ". Continue?", output)) {
         throw new BadInputException("--yes", "cancelled; nothing was started");
       }
     }
@@ -141,7 +144,7 @@ final class IndexCommand {
             "indexing "
                 + topic
                 + ": "
-                + new IndexSummary(output, time.display()).state(response.getIndex()));
+                + new IndexSummary(output, time.display()).describeState(response.getIndex()));
         output.note("for progress, run: whence describe " + topic);
       }
     }

@@ -14,19 +14,22 @@ import java.util.Locale;
  * to download to index the whole topic. Immutable.
  */
 record IndexSummary(OutputOptions output, TimeDisplay times) {
-  /** Prints the summary. Prints nothing if the topic's source is not configured for on-demand indexing. */
+  /**
+   * Prints the summary. Prints nothing if the topic's source is not configured for on-demand
+   * indexing.
+   */
   void print(DescribeTopicResponse response) {
     if (!response.hasIndex()) {
       return;
     }
     TopicIndex index = response.getIndex();
-    output.line("  index: " + state(index));
+    output.line("  index: " + describeState(index));
     if (index.getEstimate().getOffsetCount() > 0
         || index.getEstimate().getUnsizedPartitionCount() > 0) {
       output.line(
           (index.getStarted() ? "  indexing the remaining records" : "  indexing all records")
               + " would download "
-              + cost(index.getEstimate()));
+              + formatDownloadSize(index.getEstimate()));
       if (!index.getPinned() || index.getFromMs() > 0) {
         output.line(
             "  to start: whence index start "
@@ -35,8 +38,11 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
     }
   }
 
-  /** Describes which records are indexed and when the index expires. A pinned index was started explicitly, and does not expire. */
-  String state(TopicIndex index) {
+  /**
+   * Describes which records are indexed and when the index expires. A pinned index was started
+   * explicitly, and does not expire.
+   */
+  String describeState(TopicIndex index) {
     if (!index.getStarted()) {
       return "none; the brokers serve lookups until the topic is queried repeatedly";
     }
@@ -53,7 +59,7 @@ record IndexSummary(OutputOptions output, TimeDisplay times) {
   }
 
   /** Formats the estimated download size, as in "about 1.5 GB (1,500,000 offsets)". */
-  static String cost(DownloadEstimate estimate) {
+  static String formatDownloadSize(DownloadEstimate estimate) {
     String offsets = String.format(Locale.ROOT, "%,d offsets", estimate.getOffsetCount());
     if (estimate.getRemoteOffsetCount() > 0) {
       offsets +=

@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Prints how much of each partition of a Kafka topic is indexed, and the progress of any download. The table is omitted if the topic is fully indexed. Whence indexes a partition by replicating ("following") it, and "backfilling" extends a replica to older offsets. */
+/**
+ * Prints how much of each partition of a Kafka topic is indexed, and the progress of any download.
+ * The table is omitted if the topic is fully indexed. Whence indexes a partition by replicating
+ * ("following") it, and "backfilling" extends a replica to older offsets.
+ */
 record IndexTable(OutputOptions output, TimeDisplay times) {
   void print(List<PartitionDescription> partitions) {
     List<PartitionDescription> withIndexStatus =
@@ -46,7 +50,8 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
     output.line("");
     output.table(table);
     output.line("");
-    output.note("the records, timestamp and bytes (size on disk) columns cover only indexed records");
+    output.note(
+        "the records, timestamp and bytes (size on disk) columns cover only indexed records");
     output.note(
         "coverage is the share of offsets indexed; progress refers to the running download");
   }
@@ -100,7 +105,8 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
   }
 
   /**
-   * Returns whether the partition has no index, in which case only its start and end offsets are known.
+   * Returns whether the partition has no index, in which case only its start and end offsets are
+   * known.
    */
   static boolean isUnindexed(PartitionDescription partition) {
     return partition.hasIndex() && partition.getSegmentCount() == 0;

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** Splits a byte stream into lines at LF, CRLF or CR, without decoding or changing the other bytes. Not thread-safe. */
+/**
+ * Splits a byte stream into lines at LF, CRLF or CR, without decoding or changing the other bytes.
+ * Not thread-safe.
+ */
 final class InputLines {
   private final InputStream input;
   private final int maxMebibytes;

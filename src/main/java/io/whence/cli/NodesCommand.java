@@ -20,7 +20,11 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists the Whence nodes that serve each source, such as a Kafka cluster. A replica is "warming" while it is still catching up with Kafka or fetching older offsets. Its staleness is the time since it was last known to be up to date with the partition leader. */
+/**
+ * Lists the Whence nodes that serve each source, such as a Kafka cluster. A replica is "warming"
+ * while it is still catching up with Kafka or fetching older offsets. Its staleness is the time
+ * since it was last known to be up to date with the partition leader.
+ */
 @Command(
     name = "nodes",
     description = "List cluster nodes with their replica count, lag and warm-up status.",

@@ -75,7 +75,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
         new LookupCsv(output, times).print(response);
       }
       output.warnOfRetention(partitionsWithDeletedRecords(response));
-      staleness(response).print(output);
+      stalenessNotes(response).print(output);
       tally.printFailures(output);
       return tally.exitCode();
     }
@@ -103,12 +103,12 @@ final class OffsetTimeCommand implements Callable<Integer> {
             TextTable.left(output.timeColumnHeading() + " (" + times.zoneName() + ")"),
             TextTable.left("notes"));
     if (result.hasError()) {
-      tally.failed(result.getTopic(), result.getPartition(), result.getError());
+      tally.addFailure(result.getTopic(), result.getPartition(), result.getError());
     }
     for (OffsetAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
       if (answer.hasError()) {
-        tally.failed(
+        tally.addFailure(
             result.getTopic()
                 + " partition "
                 + result.getPartition()
@@ -148,21 +148,27 @@ final class OffsetTimeCommand implements Callable<Integer> {
     output.table(table);
   }
 
-  /** Collects warnings for compacted partitions, whose index may still contain records that Kafka has removed. */
-  private static StalenessNotes staleness(ResolveOffsetResponse response) {
+  /**
+   * Collects warnings for compacted partitions, whose index may still contain records that Kafka
+   * has removed.
+   */
+  private static StalenessNotes stalenessNotes(ResolveOffsetResponse response) {
     StalenessNotes notes = new StalenessNotes();
     for (OffsetQueryResult result : response.getResultsList()) {
       result.getAnswersList().stream()
           .filter(OffsetAnswer::hasCompactionCheckAgeMs)
           .forEach(
               answer ->
-                  notes.addCompacted(
+                  notes.addCompactedPartition(
                       result.getTopic(), result.getPartition(), answer.getCompactionCheckAgeMs()));
     }
     return notes;
   }
 
-  /** Returns the partitions in which a requested offset is below the log start offset, which the server reports with the {@code start_cut} flag. */
+  /**
+   * Returns the partitions in which a requested offset is below the log start offset, which the
+   * server reports with the {@code start_cut} flag.
+   */
   private static PartitionSet partitionsWithDeletedRecords(ResolveOffsetResponse response) {
     PartitionSet partitions = new PartitionSet();
     for (OffsetQueryResult result : response.getResultsList()) {

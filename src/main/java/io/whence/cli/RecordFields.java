@@ -15,18 +15,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Helps the user correct a wrong field name in --event-time by listing the fields of one record in the syntax of that option. */
+/**
+ * Helps the user correct a wrong field name in --event-time by listing the fields of one record in
+ * the syntax of that option.
+ */
 final class RecordFields {
   private static final int MAX_FIELDS = 20;
   private static final int MAX_DEPTH = 4;
-  private static final int MAX_COLUMNS = 80;
+  private static final int MAX_FIELD_WIDTH = 80;
 
   private RecordFields() {}
 
   /** Prints the fields of one record if no sampled record has a usable event time. */
   static void printHint(
-      Client client, TopicSummary topic, ClockReport report, OutputOptions output) {
-    List<ClockSample> samples = report.samples();
+      Client client, TopicSummary topic, EventTimeReport report, OutputOptions output) {
+    List<EventTimeSample> samples = report.samples();
     if (samples.isEmpty() || samples.stream().anyMatch(sample -> !sample.differences().isEmpty())) {
       return;
     }
@@ -59,7 +62,7 @@ final class RecordFields {
     return fields.stream()
         .distinct()
         .limit(MAX_FIELDS)
-        .map(field -> DisplayText.truncate(field, MAX_COLUMNS))
+        .map(field -> DisplayText.truncate(field, MAX_FIELD_WIDTH))
         .toList();
   }
 

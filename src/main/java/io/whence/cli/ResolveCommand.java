@@ -54,7 +54,7 @@ final class ResolveCommand implements Callable<Integer> {
   @ArgGroup(exclusive = true, multiplicity = "1")
   private PositionChoice position = new PositionChoice();
 
-  private final StalenessNotes staleness = new StalenessNotes();
+  private final StalenessNotes stalenessNotes = new StalenessNotes();
 
   @Override
   public Integer call() {
@@ -82,13 +82,14 @@ final class ResolveCommand implements Callable<Integer> {
     List<TimestampQueryResult> outdatedResults =
         firstResponse.getResultsList().stream()
             .filter(result -> request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0)
-            .filter(result -> result.getPartitionListAgeMs() > StalenessNotes.MAX_LIST_AGE_MS)
+            .filter(
+                result -> result.getPartitionListAgeMs() > StalenessNotes.MAX_PARTITION_LIST_AGE_MS)
             .toList();
     if (outdatedResults.isEmpty()) {
       return firstResponse;
     }
     ResolveTimestampRequest withStalenessLimit =
-        request.toBuilder().setMaxStalenessMs(StalenessNotes.MAX_LIST_AGE_MS).build();
+        request.toBuilder().setMaxStalenessMs(StalenessNotes.MAX_PARTITION_LIST_AGE_MS).build();
     try {
       ResolveTimestampResponse retryResponse =
           client.resolver(r -> r.resolveTimestamp(withStalenessLimit));
@@ -99,7 +100,9 @@ final class ResolveCommand implements Callable<Integer> {
       // Fall back to the first response, which is still valid for the partitions that it covers.
     }
     outdatedResults.forEach(
-        result -> staleness.addPartitionList(result.getTopic(), result.getPartitionListAgeMs(), 0));
+        result ->
+            stalenessNotes.checkPartitionListAge(
+                result.getTopic(), result.getPartitionListAgeMs(), 0));
     return firstResponse;
   }
 
@@ -115,7 +118,7 @@ final class ResolveCommand implements Callable<Integer> {
 
   private int print(ResolveTimestampResponse response, TimeDisplay display) {
     Tally tally = new Tally();
-    response.getResultsList().forEach(result -> ResolveTable.count(result, tally));
+    response.getResultsList().forEach(result -> ResolveTable.addToTally(result, tally));
     switch (output.format()) {
       case json -> output.printJson(response);
       case csv -> new LookupCsv(output, display).print(response);
@@ -132,17 +135,18 @@ final class ResolveCommand implements Callable<Integer> {
                 result -> table.print(response, result, query.isolationLabel(), position.note()));
       }
     }
-    BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
+    BoundedResults.printSummaryNote(
+        response.getResultsList().stream().map(BoundedResults::of), output);
     output.warnOfRetention(partitionsWithDeletedRecords(response));
     for (TimestampQueryResult result : response.getResultsList()) {
       result.getAnswersList().stream()
           .filter(TimestampAnswer::hasCompactionCheckAgeMs)
           .forEach(
               answer ->
-                  staleness.addCompacted(
+                  stalenessNotes.addCompactedPartition(
                       result.getTopic(), answer.getPartition(), answer.getCompactionCheckAgeMs()));
     }
-    staleness.print(output);
+    stalenessNotes.print(output);
     tally.printFailures(output);
     return tally.exitCode();
   }
@@ -154,7 +158,7 @@ final class ResolveCommand implements Callable<Integer> {
             .setScan(exactness.options(output))
             .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(times.allowUnusualTime());
-    for (TopicPartitions selection : query.scopes(client, server.source())) {
+    for (TopicPartitions selection : query.selectedPartitions(client, server.source())) {
       request.addQueries(
           TimestampQuery.newBuilder()
               .setTopic(selection.getTopic())
@@ -164,7 +168,10 @@ final class ResolveCommand implements Callable<Integer> {
     return request.build();
   }
 
-  /** Returns the partitions in which deleted records could have changed the result, which the server reports with the {@code start_cut} flag. */
+  /**
+   * Returns the partitions in which deleted records could have changed the result, which the server
+   * reports with the {@code start_cut} flag.
+   */
   private static PartitionSet partitionsWithDeletedRecords(ResolveTimestampResponse response) {
     PartitionSet partitions = new PartitionSet();
     for (TimestampQueryResult result : response.getResultsList()) {

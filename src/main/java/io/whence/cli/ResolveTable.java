@@ -18,17 +18,17 @@ import java.util.Locale;
 /** Prints the results of one ResolveTimestamp query. Immutable. */
 record ResolveTable(OutputOptions output, TimeDisplay times) {
 
-  private static final String BY_BROKER = "from the broker";
+  private static final String FROM_BROKER_NOTE = "from the broker";
 
   /** Adds the outcomes and failures of a query to the tally. */
-  static void count(TimestampQueryResult result, Tally tally) {
+  static void addToTally(TimestampQueryResult result, Tally tally) {
     if (result.hasError()) {
-      tally.failed("topic " + result.getTopic(), result.getError());
+      tally.addFailure("topic " + result.getTopic(), result.getError());
     }
     for (TimestampAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
       if (answer.hasError()) {
-        tally.failed(result.getTopic(), answer.getPartition(), answer.getError());
+        tally.addFailure(result.getTopic(), answer.getPartition(), answer.getError());
       }
     }
   }
@@ -98,7 +98,10 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
     return table;
   }
 
-  /** Returns additional notes for a row. The boundary offset, which is set only for --all-after lookups, is the lowest offset from which no record is older than the target time. */
+  /**
+   * Returns additional notes for a row. The boundary offset, which is set only for --all-after
+   * lookups, is the lowest offset from which no record is older than the target time.
+   */
   private static String extraNotes(TimestampAnswer answer) {
     boolean boundaryDiffers =
         answer.hasBoundaryOffset()
@@ -110,6 +113,6 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
     if (answer.getOrigin() != Origin.ORIGIN_BROKER) {
       return resumeNote;
     }
-    return resumeNote.isEmpty() ? BY_BROKER : BY_BROKER + ", " + resumeNote;
+    return resumeNote.isEmpty() ? FROM_BROKER_NOTE : FROM_BROKER_NOTE + ", " + resumeNote;
   }
 }

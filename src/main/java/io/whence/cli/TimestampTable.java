@@ -16,7 +16,10 @@ import io.whence.v1.UnusualRecords;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints a per-partition summary of the records with future, missing or out-of-order timestamps, and their effects on lookups and retention. Immutable. */
+/**
+ * Prints a per-partition summary of the records with future, missing or out-of-order timestamps,
+ * and their effects on lookups and retention. Immutable.
+ */
 record TimestampTable(OutputOptions output, TimeDisplay times) {
 
   /** Prints each partition's timestamp report, and adds any report errors to {@code failures}. */
@@ -24,7 +27,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
     List<PartitionDescription> partitionsWithReport = new ArrayList<>();
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.getTimestampReport().hasError()) {
-        failures.failed(
+        failures.addFailure(
             "timestamps of " + response.getTopic().getTopic(),
             partition.getPartition(),
             partition.getTimestampReport().getError());
@@ -37,12 +40,16 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
     }
     output.line("");
     output.line("timestamps", TextStyle.BOLD);
-    long unusualPartitionCount = partitionsWithReport.stream().filter(TimestampTable::isUnusual).count();
+    long unusualPartitionCount =
+        partitionsWithReport.stream().filter(TimestampTable::isUnusual).count();
     if (unusualPartitionCount > 0) {
       output.table(table(partitionsWithReport));
     }
     output.line(
-        unusualPartitionCount + " of " + partitionsWithReport.size() + " partitions have records with unusual timestamps");
+        unusualPartitionCount
+            + " of "
+            + partitionsWithReport.size()
+            + " partitions have records with unusual timestamps");
   }
 
   private static boolean isUnusual(PartitionDescription partition) {

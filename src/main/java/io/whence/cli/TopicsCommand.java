@@ -110,7 +110,7 @@ final class TopicsCommand implements Callable<Integer> {
             + DisplayText.printable(source.getName())
             + (kind.equals(source.getName()) ? "" : " (" + kind + ")")
             + ": "
-            + state.style().paint(state.text(), output.colour())
+            + state.style().paint(state.text(), output.useColor())
             + ", "
             + topics
             + (topics == 1 ? " topic" : " topics")

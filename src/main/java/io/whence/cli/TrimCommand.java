@@ -3,11 +3,11 @@ package io.whence.cli;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.SingleTopicOptions;
-import io.whence.cli.output.Consent;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.UserConfirmation;
 import io.whence.v1.TrimEntry;
 import io.whence.v1.TrimLogRequest;
 import io.whence.v1.TrimLogResponse;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 final class TrimCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
-  @Mixin private Consent consent = new Consent();
+  @Mixin private UserConfirmation consent = new UserConfirmation();
   @Mixin private SingleTopicOptions target = new SingleTopicOptions();
 
   @Option(
@@ -42,7 +42,7 @@ final class TrimCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    consent.require(
+    consent.requireConfirmation(
         "This deletes the records of topic '"
             + target.topic()
             + "', partition "
@@ -78,7 +78,7 @@ final class TrimCommand implements Callable<Integer> {
     }
     Tally failures = new Tally();
     if (result.hasError()) {
-      failures.failed(target.topic(), result.getPartition(), result.getError());
+      failures.addFailure(target.topic(), result.getPartition(), result.getError());
       failures.printFailures(output);
     } else {
       output.line(

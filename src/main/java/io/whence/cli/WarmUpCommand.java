@@ -48,7 +48,9 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /**
- * Runs common commands against an in-process server with fixed responses. The launcher script stores the classes that these commands load in a class data sharing (CDS) archive. The archive halves the CLI's startup time.
+ * Runs common commands against an in-process server with fixed responses. The launcher script
+ * stores the classes that these commands load in a class data sharing (CDS) archive. The archive
+ * halves the CLI's startup time.
  */
 @Command(name = "warm-up", hidden = true, description = "Load classes for the CDS archive.")
 final class WarmUpCommand implements Callable<Integer> {

@@ -5,8 +5,8 @@ import io.whence.cli.options.Client;
 import io.whence.cli.options.DurationText;
 import io.whence.cli.options.QueryOptions;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TimeArgument;
 import io.whence.cli.options.TimeOptions;
-import io.whence.cli.options.TimeText;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
@@ -72,8 +72,9 @@ final class WatchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    TimeText time = TimeText.parse("--at", at, times);
-    Duration maxWait = limit == null ? MAX_DURATION : span("--for", limit, Duration.ofMillis(1));
+    TimeArgument time = TimeArgument.parse("--at", at, times);
+    Duration maxWait =
+        limit == null ? MAX_DURATION : parseDuration("--for", limit, Duration.ofMillis(1));
     TimeDisplay display = times.display();
     long deadlineNanos = System.nanoTime() + maxWait.toNanos();
     if (!time.note().isEmpty()) {
@@ -109,20 +110,20 @@ final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  private WatchTimestampRequest request(Client client, TimeText time) {
+  private WatchTimestampRequest request(Client client, TimeArgument time) {
     WatchTimestampRequest.Builder request =
         WatchTimestampRequest.newBuilder()
             .setSource(server.source())
             .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(times.allowUnusualTime());
     if (progress != null) {
-      Duration interval = span("--progress", progress, Duration.ofSeconds(1));
+      Duration interval = parseDuration("--progress", progress, Duration.ofSeconds(1));
       request.setProgressInterval(
           com.google.protobuf.Duration.newBuilder()
               .setSeconds(interval.getSeconds())
               .setNanos(interval.getNano()));
     }
-    for (TopicPartitions selection : query.scopes(client, server.source())) {
+    for (TopicPartitions selection : query.selectedPartitions(client, server.source())) {
       request.addQueries(
           WatchQuery.newBuilder()
               .setTopic(selection.getTopic())
@@ -132,9 +133,10 @@ final class WatchCommand implements Callable<Integer> {
     return request.build();
   }
 
-  private static Duration span(String option, String text, Duration minimum) {
+  private static Duration parseDuration(String option, String text, Duration minimum) {
     return DurationText.parse(text)
-        .filter(duration -> duration.compareTo(minimum) >= 0 && duration.compareTo(MAX_DURATION) <= 0)
+        .filter(
+            duration -> duration.compareTo(minimum) >= 0 && duration.compareTo(MAX_DURATION) <= 0)
         .orElseThrow(
             () ->
                 new BadInputException(
@@ -148,7 +150,8 @@ final class WatchCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns whether the connection was lost, for example because the server shut down or crashed, or because the connection reached its maximum age.
+   * Returns whether the connection was lost, for example because the server shut down or crashed,
+   * or because the connection reached its maximum age.
    */
   private static boolean isDisconnect(CallFailedException e) {
     return e.failure().getStatus().getCode() == Status.Code.UNAVAILABLE;

@@ -8,7 +8,7 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.Outcome;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
@@ -25,14 +25,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Prints the events of a WatchTimestamp stream, which reports when each partition reaches a target timestamp. Keeps its state across reconnects, so that each partition's result is printed
- * only once. Not thread-safe.
+ * Prints the events of a WatchTimestamp stream, which reports when each partition reaches a target
+ * timestamp. Keeps its state across reconnects, so that each partition's result is printed only
+ * once. Not thread-safe.
  */
 final class WatchSession {
   private final OutputOptions output;
   private final TimeDisplay times;
   private final String isolation;
-  private final Set<PartitionKey> reported = new HashSet<>();
+  private final Set<PartitionKey> reportedPartitions = new HashSet<>();
   private final Tally tally = new Tally();
   private WatchTimestampRequest request;
   private int partitionCount;
@@ -50,7 +51,8 @@ final class WatchSession {
   }
 
   /**
-   * Returns the request to send. After the watch has started, the request contains absolute timestamps instead of relative times.
+   * Returns the request to send. After the watch has started, the request contains absolute
+   * timestamps instead of relative times.
    */
   WatchTimestampRequest request() {
     return request;
@@ -61,7 +63,7 @@ final class WatchSession {
   }
 
   long reportedCount() {
-    return reported.size();
+    return reportedPartitions.size();
   }
 
   /** Prints an event, and returns whether standard output is still open. */
@@ -103,7 +105,8 @@ final class WatchSession {
   }
 
   /**
-   * Updates the request with the absolute timestamps that the server resolved, so that the target times do not change after a reconnect.
+   * Updates the request with the absolute timestamps that the server resolved, so that the target
+   * times do not change after a reconnect.
    */
   private void useAbsoluteTimes(WatchStarted started) {
     WatchTimestampRequest.Builder absolute = request.toBuilder().setAllowUnusualTime(true);
@@ -120,13 +123,14 @@ final class WatchSession {
   private void onPartition(WatchTimestampResponse event) {
     WatchedPartition partition = event.getPartition();
     TimestampAnswer answer = partition.getAnswer();
-    if (!reported.add(new PartitionKey(partition.getQueryIndex(), answer.getPartition()))) {
+    if (!reportedPartitions.add(
+        new PartitionKey(partition.getQueryIndex(), answer.getPartition()))) {
       return;
     }
     tally.add(answer.getOutcome());
     String partitionName = partition.getTopic() + " partition " + answer.getPartition();
     if (answer.hasError()) {
-      tally.failed(partition.getTopic(), answer.getPartition(), answer.getError());
+      tally.addFailure(partition.getTopic(), answer.getPartition(), answer.getError());
     }
     if (output.json()) {
       output.printJsonLine(event);
@@ -186,19 +190,20 @@ final class WatchSession {
     if (output.json()) {
       WatchDone totals =
           event.getDone().toBuilder()
-              .setReachedCount(tally.found())
-              .setFailedCount(tally.resultCount() - tally.found())
+              .setReachedCount(tally.matchCount())
+              .setFailedCount(tally.resultCount() - tally.matchCount())
               .build();
       output.printJsonLine(event.toBuilder().setDone(totals).build());
     } else {
-      output.line(tally.found() + " of " + partitionCount + " partitions reached", TextStyle.BOLD);
+      output.line(
+          tally.matchCount() + " of " + partitionCount + " partitions reached", TextStyle.BOLD);
       tally.printFailures(output);
     }
     if (unwatchedCount > 0) {
       output.warn(
           "did not watch %s added to %s in the meantime; run the command again"
               .formatted(
-                  TopicWords.count(unwatchedCount, "partition"),
+                  TopicSummaryText.count(unwatchedCount, "partition"),
                   request.getQueriesList().stream()
                       .filter(query -> query.getPartitionsCount() == 0)
                       .map(WatchQuery::getTopic)
@@ -222,7 +227,7 @@ final class WatchSession {
                 + " of "
                 + partitionCount
                 + " partitions have not reached the timestamp");
-    return tally.found() > 0 ? ExitCode.SOME_FAILED : ExitCode.NOTHING_FOUND;
+    return tally.matchCount() > 0 ? ExitCode.SOME_FAILED : ExitCode.NOTHING_FOUND;
   }
 
   int exitCode() {

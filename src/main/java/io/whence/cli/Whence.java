@@ -85,7 +85,8 @@ import picocli.CommandLine.Spec;
     })
 public final class Whence implements Runnable {
   /**
-   * The gRPC logger, which is turned off because commands print gRPC errors themselves. This field keeps a strong reference, because the logger would lose its level if it were garbage collected.
+   * The gRPC logger, which is turned off because commands print gRPC errors themselves. This field
+   * keeps a strong reference, because the logger would lose its level if it were garbage collected.
    */
   private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
@@ -99,7 +100,10 @@ public final class Whence implements Runnable {
     runAndExit(new Whence(), args);
   }
 
-  /** Runs a command or one of its subcommands using standard output and standard error, and then exits the JVM with the resulting exit code. */
+  /**
+   * Runs a command or one of its subcommands using standard output and standard error, and then
+   * exits the JVM with the resulting exit code.
+   */
   public static void runAndExit(Object command, String[] args) {
     System.exit(run(command, args, utf8(System.out), utf8(System.err)));
   }
@@ -164,7 +168,10 @@ public final class Whence implements Runnable {
     return exitCode;
   }
 
-  /** Creates the argument parser. Only the requested subcommand is registered, because inspecting the annotations of every subcommand slows startup. */
+  /**
+   * Creates the argument parser. Only the requested subcommand is registered, because inspecting
+   * the annotations of every subcommand slows startup.
+   */
   private static CommandLine parser(Object command, String[] args) {
     for (Class<?> subcommand : command.getClass().getAnnotation(Command.class).subcommands()) {
       if (args.length > 0

@@ -64,24 +64,28 @@ final class WindowCommand implements Callable<Integer> {
       }
       window.notes().forEach(output::info);
       int exitCode = print(response, display);
-      staleness(request, response, callDurationMs).print(output);
+      stalenessNotes(request, response, callDurationMs).print(output);
       return exitCode;
     }
   }
 
-  /** Collects warnings for results that may be outdated because of an old partition list or recent log compaction. */
-  private static StalenessNotes staleness(
+  /**
+   * Collects warnings for results that may be outdated because of an old partition list or recent
+   * log compaction.
+   */
+  private static StalenessNotes stalenessNotes(
       ResolveWindowRequest request, ResolveWindowResponse response, long callDurationMs) {
     StalenessNotes notes = new StalenessNotes();
     for (WindowQueryResult result : response.getResultsList()) {
       if (request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0) {
-        notes.addPartitionList(result.getTopic(), result.getPartitionListAgeMs(), callDurationMs);
+        notes.checkPartitionListAge(
+            result.getTopic(), result.getPartitionListAgeMs(), callDurationMs);
       }
       result.getAnswersList().stream()
           .filter(WindowAnswer::hasCompactionCheckAgeMs)
           .forEach(
               answer ->
-                  notes.addCompacted(
+                  notes.addCompactedPartition(
                       result.getTopic(), answer.getPartition(), answer.getCompactionCheckAgeMs()));
     }
     return notes;
@@ -89,7 +93,7 @@ final class WindowCommand implements Callable<Integer> {
 
   private int print(ResolveWindowResponse response, TimeDisplay display) {
     Tally tally = new Tally();
-    response.getResultsList().forEach(result -> WindowTable.count(result, tally));
+    response.getResultsList().forEach(result -> WindowTable.addToTally(result, tally));
     switch (output.format()) {
       case json -> output.printJson(response);
       case csv -> new LookupCsv(output, display).print(response);
@@ -105,7 +109,8 @@ final class WindowCommand implements Callable<Integer> {
             .forEach(result -> table.print(response.getSource(), result, query.isolationLabel()));
       }
     }
-    BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
+    BoundedResults.printSummaryNote(
+        response.getResultsList().stream().map(BoundedResults::of), output);
     output.warnOfRetention(partitionsWithDeletedRecords(response));
     tally.printFailures(output);
     return tally.exitCode();
@@ -121,7 +126,7 @@ final class WindowCommand implements Callable<Integer> {
     lateness
         .millis()
         .ifPresent(ms -> request.setMaxLatenessMs(ms).getScanBuilder().setAllowBounded(true));
-    for (TopicPartitions selection : query.scopes(client, server.source())) {
+    for (TopicPartitions selection : query.selectedPartitions(client, server.source())) {
       request.addQueries(
           WindowQuery.newBuilder()
               .setTopic(selection.getTopic())
@@ -132,7 +137,10 @@ final class WindowCommand implements Callable<Integer> {
     return request.build();
   }
 
-  /** Returns the partitions in which deleted records could have been in the window, which the server reports with the {@code start_cut} flag. */
+  /**
+   * Returns the partitions in which deleted records could have been in the window, which the server
+   * reports with the {@code start_cut} flag.
+   */
   private static PartitionSet partitionsWithDeletedRecords(ResolveWindowResponse response) {
     PartitionSet partitions = new PartitionSet();
     for (WindowQueryResult result : response.getResultsList()) {

@@ -12,18 +12,22 @@ import io.whence.v1.RecordInfo;
 import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;
 
-/** Prints the results of one ResolveWindow query, which maps a time window to an offset range in each partition. If timestamps are out of order, a range can also contain records whose timestamps are outside the window. The "outside" column counts those records. Immutable. */
+/**
+ * Prints the results of one ResolveWindow query, which maps a time window to an offset range in
+ * each partition. If timestamps are out of order, a range can also contain records whose timestamps
+ * are outside the window. The "outside" column counts those records. Immutable.
+ */
 public record WindowTable(OutputOptions output, TimeDisplay times) {
 
   /** Adds the results and failures of a query to the tally. */
-  public static void count(WindowQueryResult result, Tally tally) {
+  public static void addToTally(WindowQueryResult result, Tally tally) {
     if (result.hasError()) {
-      tally.failed("topic " + result.getTopic(), result.getError());
+      tally.addFailure("topic " + result.getTopic(), result.getError());
     }
     for (WindowAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
       if (answer.hasError()) {
-        tally.failed(result.getTopic(), answer.getPartition(), answer.getError());
+        tally.addFailure(result.getTopic(), answer.getPartition(), answer.getError());
       }
     }
   }
@@ -77,15 +81,15 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
     long outsideCount = 0;
     for (WindowAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
-      inWindowCount += inWindow(answer);
+      inWindowCount += countInWindow(answer);
       outsideCount += answer.getOutsideCount();
       addRow(table, answer, isSingleDay);
     }
-    String found = tally.found() + " of " + tally.resultCount() + " found";
+    String found = tally.matchCount() + " of " + tally.resultCount() + " found";
     boolean countsUnknown =
         result.getAnswersList().stream()
             .anyMatch(answer -> answer.getBounded().getCountsUnknown() || answer.hasError());
-    table.sum(
+    table.setTotals(
         "sum",
         found,
         "",
@@ -109,7 +113,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
         found
             ? new Cell(String.valueOf(answer.getRange().getEndOffset()), TextStyle.BOLD)
             : Cells.none(),
-        countCell(answer, inWindow(answer)),
+        countCell(answer, countInWindow(answer)),
         countCell(answer, answer.getOutsideCount()),
         found ? time(answer.getFirstRecord(), isSingleDay) : Cells.none(),
         found ? time(answer.getLastRecord(), isSingleDay) : Cells.none(),
@@ -121,7 +125,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
   }
 
   /** Returns the number of records in the offset range whose timestamps fall within the window. */
-  private static long inWindow(WindowAnswer answer) {
+  private static long countInWindow(WindowAnswer answer) {
     return answer.getRecordCount() - answer.getOutsideCount();
   }
 

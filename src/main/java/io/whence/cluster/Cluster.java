@@ -10,19 +10,27 @@ import java.util.Optional;
  * blocks.
  */
 public interface Cluster {
-  /** The default name of the {@link #stateTopic} is this prefix followed by the Whence cluster's name. */
+  /**
+   * The default name of the {@link #stateTopic} is this prefix followed by the Whence cluster's
+   * name.
+   */
   String STATE_TOPIC_PREFIX = "__whence-state-";
 
   String name();
 
-  /** Returns the Kafka topic through which the nodes share offset reset plans and commit results. */
+  /**
+   * Returns the Kafka topic through which the nodes share offset reset plans and commit results.
+   */
   default String stateTopic() {
     return STATE_TOPIC_PREFIX + name();
   }
 
   Member self();
 
-  /** Returns the live members, which are the server processes currently in the Whence cluster, ordered by node ID. Empty until this node has joined. */
+  /**
+   * Returns the live members, which are the server processes currently in the Whence cluster,
+   * ordered by node ID. Empty until this node has joined.
+   */
   List<Member> members();
 
   /**
@@ -33,12 +41,14 @@ public interface Cluster {
   List<Member> replicas(TopicId topic, int partition);
 
   /**
-   * Returns all live members, ranked for a consumer group by rendezvous hashing. The first member owns the group.
+   * Returns all live members, ranked for a consumer group by rendezvous hashing. The first member
+   * owns the group.
    */
   List<Member> owners(String group);
 
   /**
-   * Returns a token that authenticates this node to {@code recipient}. Only that recipient accepts the token.
+   * Returns a token that authenticates this node to {@code recipient}. Only that recipient accepts
+   * the token.
    */
   String token(Member recipient);
 
@@ -61,7 +71,8 @@ public interface Cluster {
   }
 
   /**
-   * Returns whether this node is warming, which means that its replicas have not yet caught up with Kafka. Until they have, the partitions' previous owners may have more complete replicas.
+   * Returns whether this node is warming, which means that its replicas have not yet caught up with
+   * Kafka. Until they have, the partitions' previous owners may have more complete replicas.
    */
   default boolean isWarming() {
     return nodes().contains(new Node(self(), Node.State.WARMING));

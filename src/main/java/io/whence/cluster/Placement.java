@@ -17,7 +17,10 @@ import java.util.function.Function;
  * recently and keeps its partitions in case it is only restarting. Thread-safe.
  */
 public final class Placement {
-  /** Partition numbers at or above this limit are not cached, so that a request for a very large partition number cannot allocate a very large array. */
+  /**
+   * Partition numbers at or above this limit are not cached, so that a request for a very large
+   * partition number cannot allocate a very large array.
+   */
   private static final int MAX_CACHED_PARTITIONS = 1 << 17;
 
   private final String selfId;
@@ -35,7 +38,7 @@ public final class Placement {
    */
   private final Map<TopicId, Hosts[]> cache = new ConcurrentHashMap<>();
 
-  private final Map<Hosts, Hosts> interned = new ConcurrentHashMap<>();
+  private final Map<Hosts, Hosts> internedHosts = new ConcurrentHashMap<>();
 
   /** The members that host a partition, and this node's role for that partition. */
   private record Hosts(List<Member> replicas, Role role) {}
@@ -43,7 +46,8 @@ public final class Placement {
   public Placement(String selfId, Collection<Node> clusterNodes, int replicationFactor) {
     this.selfId = selfId;
     this.replicationFactor = replicationFactor;
-    this.nodes = clusterNodes.stream().sorted(Comparator.comparing(node -> node.member().id())).toList();
+    this.nodes =
+        clusterNodes.stream().sorted(Comparator.comparing(node -> node.member().id())).toList();
     this.members = nodes.stream().filter(Node::isLive).map(Node::member).toList();
     this.allNodes = new Rendezvous(nodes);
     this.nodesExceptWarming =
@@ -93,7 +97,7 @@ public final class Placement {
     }
     Hosts hosts = topicHosts[partition];
     if (hosts == null) {
-      hosts = interned.computeIfAbsent(compute(topic, partition), Function.identity());
+      hosts = internedHosts.computeIfAbsent(compute(topic, partition), Function.identity());
       topicHosts[partition] = hosts;
     }
     return hosts;
@@ -103,18 +107,20 @@ public final class Placement {
     long key = Rendezvous.key(topic, partition);
     List<Node> owners = allNodes.select(key, replicationFactor);
     List<Member> replicas = new ArrayList<>();
-    add(replicas, owners, Node.State.WARM);
+    addMembersInState(replicas, owners, Node.State.WARM);
     boolean allOwnersWarm = !owners.isEmpty() && replicas.size() == owners.size();
     if (!allOwnersWarm) {
-      add(replicas, nodesExceptWarming.select(key, replicationFactor), Node.State.WARM);
-      add(replicas, owners, Node.State.WARMING);
+      addMembersInState(
+          replicas, nodesExceptWarming.select(key, replicationFactor), Node.State.WARM);
+      addMembersInState(replicas, owners, Node.State.WARMING);
     }
     boolean owned = owners.stream().anyMatch(node -> node.member().id().equals(selfId));
     Role nonOwnerRole = allOwnersWarm ? Role.NONE : Role.STANDBY;
     return new Hosts(List.copyOf(replicas), owned ? Role.OWNER : nonOwnerRole);
   }
 
-  private static void add(List<Member> replicas, List<Node> candidates, Node.State state) {
+  private static void addMembersInState(
+      List<Member> replicas, List<Node> candidates, Node.State state) {
     for (Node node : candidates) {
       if (node.state() == state && !replicas.contains(node.member())) {
         replicas.add(node.member());

@@ -50,7 +50,9 @@ final class Rendezvous {
   }
 
   /**
-   * Selects up to {@code count} nodes. To spread the nodes across zones, each iteration considers only the zones with the fewest nodes selected so far, and picks their highest-scoring remaining node.
+   * Selects up to {@code count} nodes. To spread the nodes across zones, each iteration considers
+   * only the zones with the fewest nodes selected so far, and picks their highest-scoring remaining
+   * node.
    */
   List<Node> select(long key, int count) {
     List<Node> selected = new ArrayList<>(count);

@@ -28,7 +28,8 @@ public final class CommitReply {
    * Creates a reply whose results are already known, but may not be durable yet.
    *
    * @param results one per entry, in order
-   * @param replayed whether this request is a retry, whose results were stored by an earlier request with the same request ID
+   * @param replayed whether this request is a retry, whose results were stored by an earlier
+   *     request with the same request ID
    * @param durable completes when the commits are on disk
    */
   public CommitReply(List<CommitResult> results, boolean replayed, CompletionStage<Void> durable) {
@@ -41,7 +42,10 @@ public final class CommitReply {
     return deferred(results, () -> replayed);
   }
 
-  /** Creates a reply whose results arrive when the commits are durable. The {@code replayed} supplier must report, once the results are available, whether the request was a retry. */
+  /**
+   * Creates a reply whose results arrive when the commits are durable. The {@code replayed}
+   * supplier must report, once the results are available, whether the request was a retry.
+   */
   public static CommitReply deferred(
       CompletionStage<List<CommitResult>> results, BooleanSupplier replayed) {
     CompletableFuture<List<CommitResult>> future = results.toCompletableFuture();
@@ -65,7 +69,10 @@ public final class CommitReply {
     return results.join();
   }
 
-  /** Returns whether the results were replayed from an earlier request with the same request ID. Call this only after the results are available. */
+  /**
+   * Returns whether the results were replayed from an earlier request with the same request ID.
+   * Call this only after the results are available.
+   */
   public boolean replayed() {
     return replayed.getAsBoolean();
   }

@@ -11,7 +11,9 @@ import java.util.Map;
  * @param atomic whether to commit all entries or none
  * @param writer the client's name, which is recorded in the history of offset changes
  * @param cause the kind of operation, which is also recorded in that history
- * @param partitionCounts the expected number of partitions, by topic name. The counts are checked only when committing to a Kafka cluster, because topics stored elsewhere cannot gain partitions.
+ * @param partitionCounts the expected number of partitions, by topic name. The counts are checked
+ *     only when committing to a Kafka cluster, because topics stored elsewhere cannot gain
+ *     partitions.
  */
 public record CommitRequest(
     String group,
@@ -50,8 +52,8 @@ public record CommitRequest(
   }
 
   /**
-   * Returns whether the commit is guarded, which means that it has a precondition. A guarded commit is atomic, forbids rewinding, or expects a
-   * particular committed offset.
+   * Returns whether the commit is guarded, which means that it has a precondition. A guarded commit
+   * is atomic, forbids rewinding, or expects a particular committed offset.
    */
   public boolean isGuarded() {
     return atomic

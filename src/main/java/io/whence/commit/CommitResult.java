@@ -8,19 +8,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of one commit entry. Immutable.
  *
- * @param before the committed offset before the request, or a negative value if there was none
- * @param now the committed offset after the request, or a negative value if there is none
+ * @param previousOffset the committed offset before the request, or a negative value if there was
+ *     none
+ * @param currentOffset the committed offset after the request, or a negative value if there is none
  * @param error null unless the outcome is {@code FAILED}
  */
 public record CommitResult(
-    CommitOutcome outcome, long before, long now, @Nullable WhenceException error) {
+    CommitOutcome outcome,
+    long previousOffset,
+    long currentOffset,
+    @Nullable WhenceException error) {
 
   public OptionalLong offsetBefore() {
-    return before < 0 ? OptionalLong.empty() : OptionalLong.of(before);
+    return previousOffset < 0 ? OptionalLong.empty() : OptionalLong.of(previousOffset);
   }
 
   public OptionalLong offsetNow() {
-    return now < 0 ? OptionalLong.empty() : OptionalLong.of(now);
+    return currentOffset < 0 ? OptionalLong.empty() : OptionalLong.of(currentOffset);
   }
 
   public Optional<WhenceException> failure() {
@@ -32,7 +36,8 @@ public record CommitResult(
   }
 
   /**
-   * Returns whether the entry failed temporarily, in which case a retry with the same request ID attempts the commit again instead of returning the stored failure.
+   * Returns whether the entry failed temporarily, in which case a retry with the same request ID
+   * attempts the commit again instead of returning the stored failure.
    */
   public boolean isRetriable() {
     return error != null && error.reason().isRetriable();

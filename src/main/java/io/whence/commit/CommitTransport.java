@@ -8,8 +8,9 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface CommitTransport {
   /**
-   * Sends an encoded commit request to {@code member}, which handles it in {@link GroupOffsets#serveForwarded}, and returns the encoded response. The message may have been delivered
-   * even if the call fails.
+   * Sends an encoded commit request to {@code member}, which handles it in {@link
+   * GroupOffsets#serveForwarded}, and returns the encoded response. The message may have been
+   * delivered even if the call fails.
    */
   CompletionStage<byte[]> send(Member member, byte[] message, Duration timeout);
 

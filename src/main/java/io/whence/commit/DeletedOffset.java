@@ -6,10 +6,10 @@ import java.util.OptionalLong;
 /**
  * The result of deleting one partition's offset. Immutable.
  *
- * @param before the deleted offset; negative if there was none
+ * @param previousOffset the deleted offset; negative if there was none
  */
-public record DeletedOffset(TopicPartition partition, long before) {
+public record DeletedOffset(TopicPartition partition, long previousOffset) {
   public OptionalLong offsetBefore() {
-    return before < 0 ? OptionalLong.empty() : OptionalLong.of(before);
+    return previousOffset < 0 ? OptionalLong.empty() : OptionalLong.of(previousOffset);
   }
 }

@@ -3,12 +3,15 @@ package io.whence.commit;
 import io.smallrye.mutiny.Uni;
 import java.util.Optional;
 
-/** The state and members of the consumer groups requested from {@link GroupOffsets#describe}. The data has already been fetched, so accessing it never blocks. */
+/**
+ * The state and members of the consumer groups requested from {@link GroupOffsets#describe}. The
+ * data has already been fetched, so accessing it never blocks.
+ */
 @FunctionalInterface
 public interface DescribedGroups {
   /**
-   * Returns a requested group's membership, or empty if the offsets are stored without a group coordinator, as in archived log directories. Throws
-   * if that group could not be described.
+   * Returns a requested group's membership, or empty if the offsets are stored without a group
+   * coordinator, as in archived log directories. Throws if that group could not be described.
    */
   Optional<Membership> membership(String name);
 

@@ -1,6 +1,9 @@
 package io.whence.commit;
 
-/** The compare-and-set condition of an offset commit: what the group's currently committed offset must be for the commit to succeed. */
+/**
+ * The compare-and-set condition of an offset commit: what the group's currently committed offset
+ * must be for the commit to succeed.
+ */
 public sealed interface Expected {
   Expected ANYTHING = new Anything();
 
@@ -10,7 +13,8 @@ public sealed interface Expected {
   record Anything() implements Expected {}
 
   /**
-   * The group must have no committed offset for the partition. An offset left over from a deleted topic with the same name is ignored.
+   * The group must have no committed offset for the partition. An offset left over from a deleted
+   * topic with the same name is ignored.
    */
   record Nothing() implements Expected {}
 
@@ -18,7 +22,8 @@ public sealed interface Expected {
   record Offset(long offset) implements Expected {}
 
   /**
-   * The committed offset must not have changed since {@code committed} was read. The condition also fails if the offset was changed and then set back to the same value.
+   * The committed offset must not have changed since {@code committed} was read. The condition also
+   * fails if the offset was changed and then set back to the same value.
    */
   record Change(CommittedOffset committed) implements Expected {}
 }

@@ -2,7 +2,10 @@ package io.whence.commit;
 
 import java.util.Optional;
 
-/** The committed offsets of the consumer groups requested from {@link GroupOffsets#fetch}. Accessing them never blocks on a broker request. */
+/**
+ * The committed offsets of the consumer groups requested from {@link GroupOffsets#fetch}. Accessing
+ * them never blocks on a broker request.
+ */
 @FunctionalInterface
 public interface FetchedGroups {
   /**

@@ -2,7 +2,10 @@ package io.whence.commit;
 
 import java.util.List;
 
-/** The start offsets of the share groups requested from {@link GroupOffsets#fetchShareGroups}. The data has already been fetched, so accessing it never blocks. */
+/**
+ * The start offsets of the share groups requested from {@link GroupOffsets#fetchShareGroups}. The
+ * data has already been fetched, so accessing it never blocks.
+ */
 @FunctionalInterface
 public interface FetchedShareGroups {
   /**

@@ -102,7 +102,10 @@ public final class Group {
     }
   }
 
-  /** Returns a copy with the given changes applied. The changes are keyed by topic and partition, and an empty {@code Optional} deletes that partition's offset. */
+  /**
+   * Returns a copy with the given changes applied. The changes are keyed by topic and partition,
+   * and an empty {@code Optional} deletes that partition's offset.
+   */
   public Group with(Map<String, ? extends Map<Integer, Optional<CommittedOffset>>> changes) {
     TreeMap<String, TopicOffsets> next = new TreeMap<>();
     for (int i = 0; i < topics.length; i++) {
@@ -125,7 +128,8 @@ public final class Group {
   }
 
   /**
-   * Returns a copy with the given commits applied. As an optimization, no intermediate maps are built if every commit replaces an existing offset.
+   * Returns a copy with the given commits applied. As an optimization, no intermediate maps are
+   * built if every commit replaces an existing offset.
    */
   public <T> Group with(
       List<T> commits, Function<T, TopicPartition> partition, Function<T, CommittedOffset> offset) {
@@ -140,7 +144,8 @@ public final class Group {
           next[topicIndex] = offsets[topicIndex].copy();
         }
       }
-      if (topicIndex < 0 || !next[topicIndex].replace(topicPartition.partition(), offset.apply(commit))) {
+      if (topicIndex < 0
+          || !next[topicIndex].replace(topicPartition.partition(), offset.apply(commit))) {
         added
             .computeIfAbsent(topicPartition.topic(), topic -> new HashMap<>())
             .put(topicPartition.partition(), Optional.of(offset.apply(commit)));

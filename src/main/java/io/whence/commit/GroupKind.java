@@ -2,7 +2,10 @@ package io.whence.commit;
 
 /** The membership protocol of a group. */
 public enum GroupKind {
-  /** The group is used only to store offsets, as with manually assigned consumers, so its members are unknown. */
+  /**
+   * The group is used only to store offsets, as with manually assigned consumers, so its members
+   * are unknown.
+   */
   SIMPLE,
   /** The members use Kafka's classic rebalance protocol. */
   CLASSIC,

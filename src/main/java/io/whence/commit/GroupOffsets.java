@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * The committed offsets of one source (a Kafka cluster, an archived log directory or Whence's
- * embedded log store). Reads return only durable commits, and see a consistent snapshot of each consumer group. Writes
- * to a read-only source fail with {@code READ_ONLY_SOURCE}. Thread-safe.
+ * embedded log store). Reads return only durable commits, and see a consistent snapshot of each
+ * consumer group. Writes to a read-only source fail with {@code READ_ONLY_SOURCE}. Thread-safe.
  */
 public interface GroupOffsets {
   /** Returns warnings for the operator, such as unreadable groups. */
@@ -55,39 +55,57 @@ public interface GroupOffsets {
     return Uni.createFrom().item(none);
   }
 
-  /** Returns the key-value store that the nodes of a Whence cluster share through this source, or empty if the server is not part of a Whence cluster. */
+  /**
+   * Returns the key-value store that the nodes of a Whence cluster share through this source, or
+   * empty if the server is not part of a Whence cluster.
+   */
   default Optional<SharedState> sharedState() {
     return Optional.empty();
   }
 
-  /** Executes an encoded commit request that another Whence node has authorized and forwarded to this node, and returns the encoded response. */
+  /**
+   * Executes an encoded commit request that another Whence node has authorized and forwarded to
+   * this node, and returns the encoded response.
+   */
   default CompletionStage<byte[]> serveForwarded(byte[] message, Cancellation cancellation) {
-    throw WhenceException.of(ErrorReason.UNSUPPORTED, "this source does not accept forwarded commits");
+    throw WhenceException.of(
+        ErrorReason.UNSUPPORTED, "this source does not accept forwarded commits");
   }
 
-  /** Returns a warning for each commit guarantee, such as atomic compare-and-set, that this source currently cannot provide. */
+  /**
+   * Returns a warning for each commit guarantee, such as atomic compare-and-set, that this source
+   * currently cannot provide.
+   */
   default List<String> commitWarnings() {
     return List.of();
   }
 
   /**
-   * Reads the groups whose names match {@code nameFilter}, batching any broker requests. Each group fails independently.
+   * Reads the groups whose names match {@code nameFilter}, batching any broker requests. Each group
+   * fails independently.
    *
    * @throws io.whence.model.WhenceException if no group can be read
    */
-  default GroupsRead groups(Predicate<String> nameFilter) {
-    return new GroupsRead(
+  default GroupReadResult groups(Predicate<String> nameFilter) {
+    return new GroupReadResult(
         groups().stream().filter(group -> nameFilter.test(group.name())).toList(), List.of());
   }
 
-  /** Returns the time at which a committed offset expires, in epoch milliseconds. Returns empty if the offset does not expire or the time is unknown. */
+  /**
+   * Returns the time at which a committed offset expires, in epoch milliseconds. Returns empty if
+   * the offset does not expire or the time is unknown.
+   */
   OptionalLong expiresAtMs(Group group, CommittedOffset offset);
 
   /** Returns up to {@code limit} changes of an offset, newest first. Blocks on I/O. */
   List<OffsetChange> history(
       String group, TopicPartition partition, int limit, Cancellation cancellation);
 
-  /** Returns a function that provides the {@link #history} of any partition of a group. An implementation can override this method to read the histories of all partitions in a single pass. */
+  /**
+   * Returns a function that provides the {@link #history} of any partition of a group. An
+   * implementation can override this method to read the histories of all partitions in a single
+   * pass.
+   */
   default Function<TopicPartition, List<OffsetChange>> histories(
       String group, int limit, Cancellation cancellation) {
     return partition -> history(group, partition, limit, cancellation);
@@ -97,7 +115,8 @@ public interface GroupOffsets {
    * Starts a commit without waiting for fsync. The reply reports when it is durable.
    *
    * @param cancellation checked only until the commit starts
-   * @return the reply, which fails with {@code DEADLINE_EXCEEDED} if the request expired before the commit started
+   * @return the reply, which fails with {@code DEADLINE_EXCEEDED} if the request expired before the
+   *     commit started
    * @throws io.whence.model.WhenceException if the whole request is rejected
    */
   CommitReply commit(CommitRequest request, Cancellation cancellation);
@@ -113,7 +132,8 @@ public interface GroupOffsets {
    * Deletes a group's offsets, and completes once the deletion is durable. Cancellation applies
    * only until the deletion starts.
    *
-   * @return a stage that completes with the number of deleted offsets, or fails with {@code UNKNOWN_GROUP} if there is no such group
+   * @return a stage that completes with the number of deleted offsets, or fails with {@code
+   *     UNKNOWN_GROUP} if there is no such group
    */
   CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation);
 }

@@ -16,8 +16,8 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
   /** The membership of a group that does not exist on the coordinator. */
   public static final Membership ABSENT = new Membership(GroupKind.SIMPLE, State.DEAD, List.of());
 
-  private static final int SHOWN_MEMBERS = 10;
-  private static final int SHOWN_TOPICS = 5;
+  private static final int MAX_MEMBERS_IN_SUMMARY = 10;
+  private static final int MAX_TOPICS_IN_SUMMARY = 5;
 
   /** Kafka's group states, with Kafka's names. */
   public enum State {
@@ -34,7 +34,10 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
 
   /** An active member and its assigned partitions. */
   public record Member(String id, String clientId, String host, List<TopicPartition> assignment) {
-    /** Sorts the partitions and removes the leading slash that brokers include in the host, as in {@code /10.0.0.1}. */
+    /**
+     * Sorts the partitions and removes the leading slash that brokers include in the host, as in
+     * {@code /10.0.0.1}.
+     */
     public Member {
       host = host.startsWith("/") ? host.substring(1) : host;
       assignment =
@@ -51,8 +54,9 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
 
     private String summary() {
       List<String> topics = topics();
-      int more = topics.size() - SHOWN_TOPICS;
-      String topicList = topics.stream().limit(SHOWN_TOPICS).collect(Collectors.joining(", "));
+      int more = topics.size() - MAX_TOPICS_IN_SUMMARY;
+      String topicList =
+          topics.stream().limit(MAX_TOPICS_IN_SUMMARY).collect(Collectors.joining(", "));
       return "%s (client %s at %s, topics: %s%s)"
           .formatted(
               id,
@@ -67,7 +71,9 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
     members = List.copyOf(members);
   }
 
-  /** Returns whether the group is known to have no members, not even members that are still joining. */
+  /**
+   * Returns whether the group is known to have no members, not even members that are still joining.
+   */
   public boolean isInactive() {
     return state == State.EMPTY || state == State.DEAD;
   }
@@ -81,10 +87,10 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
   }
 
   /**
-   * Returns the given topics that have no partition assigned to any member. Returns an empty list unless the group is stable,
-   * because assignments are incomplete during a rebalance.
+   * Returns the given topics that have no partition assigned to any member. Returns an empty list
+   * unless the group is stable, because assignments are incomplete during a rebalance.
    */
-  public List<String> unsubscribed(List<String> topics) {
+  public List<String> unsubscribedTopics(List<String> topics) {
     if (state != State.STABLE) {
       return List.of();
     }
@@ -110,10 +116,10 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
   public static String summary(List<Member> members) {
     String shown =
         members.stream()
-            .limit(SHOWN_MEMBERS)
+            .limit(MAX_MEMBERS_IN_SUMMARY)
             .map(Member::summary)
             .collect(Collectors.joining("; "));
-    int more = members.size() - SHOWN_MEMBERS;
+    int more = members.size() - MAX_MEMBERS_IN_SUMMARY;
     return more > 0 ? shown + "; and " + more + " more" : shown;
   }
 }

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Handles an OffsetDelete request that failed for only some partitions. The offsets that were deleted are attached to the error, so that the caller can still report them.
+ * Handles an OffsetDelete request that failed for only some partitions. The offsets that were
+ * deleted are attached to the error, so that the caller can still report them.
  */
 public final class PartialDeletion {
   private static final String KEY = "deleted_offsets";

@@ -66,7 +66,10 @@ final class TopicOffsets {
     return index >= 0;
   }
 
-  /** Returns a copy with the given changes applied. An empty {@code Optional} deletes that partition's offset. */
+  /**
+   * Returns a copy with the given changes applied. An empty {@code Optional} deletes that
+   * partition's offset.
+   */
   TopicOffsets with(Map<Integer, Optional<CommittedOffset>> changes) {
     CommittedOffset[] next = offsets.clone();
     for (var change : changes.entrySet()) {

@@ -28,14 +28,15 @@ import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 
 /**
- * Converts binary Avro to plain JSON, in which unions are unwrapped and logical types are written as text. The reader does not build an object tree, and it checks each encoded length against the remaining payload, so a corrupt record
- * cannot exhaust the heap. Immutable after construction.
+ * Converts binary Avro to plain JSON, in which unions are unwrapped and logical types are written
+ * as text. The reader does not build an object tree, and it checks each encoded length against the
+ * remaining payload, so a corrupt record cannot exhaust the heap. Immutable after construction.
  */
 final class AvroReader implements PayloadReader {
   private static final int DURATION_BYTES = 12;
 
   private final Schema root;
-  private final Map<Schema.Field, SerializedString> names = new IdentityHashMap<>();
+  private final Map<Schema.Field, SerializedString> encodedFieldNames = new IdentityHashMap<>();
 
   /** Parses the referenced schemas, which must be in dependency order, and then the main schema. */
   AvroReader(String schema, Iterable<String> references) {
@@ -50,7 +51,7 @@ final class AvroReader implements PayloadReader {
     switch (schema.getType()) {
       case RECORD -> {
         for (Schema.Field field : schema.getFields()) {
-          if (names.putIfAbsent(field, new SerializedString(field.name())) == null) {
+          if (encodedFieldNames.putIfAbsent(field, new SerializedString(field.name())) == null) {
             encodeNames(field.schema());
           }
         }
@@ -63,7 +64,7 @@ final class AvroReader implements PayloadReader {
   }
 
   @Override
-  public void read(Frame frame, JsonGenerator json) throws IOException {
+  public void read(FramedPayload frame, JsonGenerator json) throws IOException {
     if (root.getType() == Schema.Type.BYTES && root.getLogicalType() == null) {
       // Confluent's serializers omit the length of a top-level byte array.
       json.writeBinary(frame.data(), frame.payloadOffset(), frame.payloadLength());
@@ -72,7 +73,7 @@ final class AvroReader implements PayloadReader {
     BinaryDecoder input =
         DecoderFactory.get()
             .binaryDecoder(frame.data(), frame.payloadOffset(), frame.payloadLength(), null);
-    new Conversion(frame.data(), input, json).value(root);
+    new Conversion(frame.data(), input, json).convertValue(root);
     if (!input.isEnd()) {
       throw new IOException("the payload has bytes after the end of the value");
     }
@@ -90,58 +91,58 @@ final class AvroReader implements PayloadReader {
       this.json = json;
     }
 
-    void value(Schema schema) throws IOException {
+    void convertValue(Schema schema) throws IOException {
       switch (schema.getType()) {
         case NULL -> json.writeNull();
         case BOOLEAN -> json.writeBoolean(input.readBoolean());
-        case INT -> integer(input.readInt(), schema);
-        case LONG -> integer(input.readLong(), schema);
+        case INT -> writeInteger(input.readInt(), schema);
+        case LONG -> writeInteger(input.readLong(), schema);
         case FLOAT -> json.writeNumber(input.readFloat());
         case DOUBLE -> json.writeNumber(input.readDouble());
         case STRING -> {
-          int length = length(input.readLong());
+          int length = checkedLength(input.readLong());
           json.writeUTF8String(data, skipText(length), length);
         }
-        case BYTES -> bytes(length(input.readLong()), schema);
-        case FIXED -> bytes(length(schema.getFixedSize()), schema);
-        case ENUM -> json.writeString(choose(schema.getEnumSymbols(), "enum"));
-        case UNION -> value(choose(schema.getTypes(), "union"));
-        case ARRAY -> array(schema.getElementType());
-        case MAP -> map(schema.getValueType());
+        case BYTES -> convertBytes(checkedLength(input.readLong()), schema);
+        case FIXED -> convertBytes(checkedLength(schema.getFixedSize()), schema);
+        case ENUM -> json.writeString(readIndexAndSelect(schema.getEnumSymbols(), "enum"));
+        case UNION -> convertValue(readIndexAndSelect(schema.getTypes(), "union"));
+        case ARRAY -> convertArray(schema.getElementType());
+        case MAP -> convertMap(schema.getValueType());
         case RECORD -> {
           json.writeStartObject();
           for (Schema.Field field : schema.getFields()) {
-            json.writeFieldName(Objects.requireNonNull(names.get(field)));
-            value(field.schema());
+            json.writeFieldName(Objects.requireNonNull(encodedFieldNames.get(field)));
+            convertValue(field.schema());
           }
           json.writeEndObject();
         }
       }
     }
 
-    private void array(Schema element) throws IOException {
+    private void convertArray(Schema element) throws IOException {
       json.writeStartArray();
       for (long count = input.readArrayStart(); count > 0; count = input.arrayNext()) {
         for (long i = 0; i < count; i++) {
-          value(element);
+          convertValue(element);
         }
       }
       json.writeEndArray();
     }
 
-    private void map(Schema valueSchema) throws IOException {
+    private void convertMap(Schema valueSchema) throws IOException {
       json.writeStartObject();
       for (long count = input.readMapStart(); count > 0; count = input.mapNext()) {
         for (long i = 0; i < count; i++) {
-          int length = length(input.readLong());
+          int length = checkedLength(input.readLong());
           json.writeFieldName(new String(data, skipText(length), length, UTF_8));
-          value(valueSchema);
+          convertValue(valueSchema);
         }
       }
       json.writeEndObject();
     }
 
-    private <T> T choose(List<T> choices, String kind) throws IOException {
+    private <T> T readIndexAndSelect(List<T> choices, String kind) throws IOException {
       int index = input.readInt();
       if (index < 0 || index >= choices.size()) {
         throw new IOException("the " + kind + " index " + index + " is not in the schema");
@@ -149,7 +150,7 @@ final class AvroReader implements PayloadReader {
       return choices.get(index);
     }
 
-    private int length(long length) throws IOException {
+    private int checkedLength(long length) throws IOException {
       if (length < 0 || length > input.inputStream().available()) {
         throw new IOException("a length exceeds the payload");
       }
@@ -171,9 +172,9 @@ final class AvroReader implements PayloadReader {
       return offset;
     }
 
-    private void integer(long value, Schema schema) throws IOException {
+    private void writeInteger(long value, Schema schema) throws IOException {
       LogicalType type = schema.getLogicalType();
-      String text = type == null ? "" : temporal(value, type.getName());
+      String text = type == null ? "" : formatDateOrTime(value, type.getName());
       if (text.isEmpty()) {
         json.writeNumber(value);
       } else {
@@ -181,12 +182,12 @@ final class AvroReader implements PayloadReader {
       }
     }
 
-    private void bytes(int length, Schema schema) throws IOException {
+    private void convertBytes(int length, Schema schema) throws IOException {
       int offset = skip(length);
       ByteBuffer bytes = ByteBuffer.wrap(data, offset, length);
       LogicalType type = schema.getLogicalType();
       if (type instanceof LogicalTypes.Decimal decimal) {
-        json.writeString(Decimals.text(bytes, decimal.getScale()));
+        json.writeString(Decimals.format(bytes, decimal.getScale()));
       } else if (type instanceof LogicalTypes.Uuid) {
         json.writeString(new UUID(bytes.getLong(), bytes.getLong()).toString());
       } else if (length == DURATION_BYTES && "duration".equals(schema.getProp("logicalType"))) {
@@ -203,7 +204,7 @@ final class AvroReader implements PayloadReader {
   }
 
   /** Returns ISO 8601 text, or an empty string if the value is not a date or time. */
-  private static String temporal(long value, String logicalType) {
+  private static String formatDateOrTime(long value, String logicalType) {
     return switch (logicalType) {
       case "date" -> LocalDate.ofEpochDay(value).toString();
       case "time-millis" -> timeOfDay(value, ChronoUnit.MILLIS);

@@ -13,7 +13,7 @@ final class Decimals {
   private Decimals() {}
 
   /** Formats a big-endian two's complement unscaled value. */
-  static String text(ByteBuffer unscaled, int scale) throws IOException {
+  static String format(ByteBuffer unscaled, int scale) throws IOException {
     if (unscaled.remaining() > MAX_BYTES_OR_SCALE || Math.abs((long) scale) > MAX_BYTES_OR_SCALE) {
       throw new IOException("a decimal has too many digits");
     }

@@ -1,6 +1,10 @@
 package io.whence.decode;
 
-/** The event time of a record, or the reason why the record has no event time. An event time is a time stored in the record's key, value or a header, as opposed to the Kafka record timestamp. Immutable. */
+/**
+ * The event time of a record, or the reason why the record has no event time. An event time is a
+ * time stored in the record's key, value or a header, as opposed to the Kafka record timestamp.
+ * Immutable.
+ */
 public sealed interface EventTime {
   /** Returns epoch milliseconds, or -1, which is Kafka's value for no timestamp. */
   long timestampMs();

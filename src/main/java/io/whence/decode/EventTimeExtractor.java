@@ -20,11 +20,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts the event time from a record's key, value or header, as configured by an {@link EventTimeSpec}. If the key or value has a schema ID, the configured JSON Pointer applies to the document that {@link RecordDecoder} produces. Otherwise, the bytes are parsed as
- * JSON. Thread-safe.
+ * Extracts the event time from a record's key, value or header, as configured by an {@link
+ * EventTimeSpec}. If the key or value has a schema ID, the configured JSON Pointer applies to the
+ * document that {@link RecordDecoder} produces. Otherwise, the bytes are parsed as JSON.
+ * Thread-safe.
  */
 public final class EventTimeExtractor {
-  private static final JsonFactory PARSERS =
+  private static final JsonFactory JSON_FACTORY =
       JsonFactory.builder()
           .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS) // Python's json module writes NaN.
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
@@ -33,13 +35,13 @@ public final class EventTimeExtractor {
   private final EventTimeSpec spec;
   private final Optional<RecordDecoder> decoder;
   private final JsonPointer pointer;
-  private final TimeValues values;
+  private final EventTimeParser timeParser;
 
   public EventTimeExtractor(EventTimeSpec spec, Optional<RecordDecoder> decoder) {
     this.spec = spec;
     this.decoder = decoder;
     pointer = spec.part() == Part.HEADER ? JsonPointer.empty() : JsonPointer.compile(spec.path());
-    values = new TimeValues(spec.unit(), spec.zone());
+    timeParser = new EventTimeParser(spec.unit(), spec.zone());
   }
 
   public EventTimeSpec spec() {
@@ -67,7 +69,7 @@ public final class EventTimeExtractor {
           : fromJson(data);
     }
     Optional<Decoded> decoded =
-        inKey ? decoder.get().key(data, headers) : decoder.get().value(data, headers);
+        inKey ? decoder.get().decodeKey(data, headers) : decoder.get().decodeValue(data, headers);
     byte[] json = decoded.isPresent() ? decoded.get().json() : data;
     return json == null ? Unusable.UNDECODABLE : fromJson(json);
   }
@@ -104,19 +106,19 @@ public final class EventTimeExtractor {
     // so the header is always read as binary if the unit is nanoseconds.
     if (bytes.length == Long.BYTES
         && (bytes[0] < ' ' || spec.unit().equals(Optional.of(EpochUnit.ns)))) {
-      return values.ofNumber(ByteBuffer.wrap(bytes).getLong());
-    } else if (bytes.length > TimeValues.MAX_CHARS) {
+      return timeParser.ofNumber(ByteBuffer.wrap(bytes).getLong());
+    } else if (bytes.length > EventTimeParser.MAX_CHARS) {
       return Unusable.NOT_A_TIME;
     }
     // Spring Kafka's header mapper writes values as JSON, so strings are quoted.
     boolean quoted = bytes.length > 1 && bytes[0] == '"' && bytes[bytes.length - 1] == '"';
     int quote = quoted ? 1 : 0;
-    return values.ofText(new String(bytes, quote, bytes.length - 2 * quote, ISO_8859_1));
+    return timeParser.ofText(new String(bytes, quote, bytes.length - 2 * quote, ISO_8859_1));
   }
 
   /** Parses the document only up to the field, so later syntax errors are not detected. */
   private EventTime fromJson(byte[] json) {
-    try (JsonParser parser = PARSERS.createParser(json)) {
+    try (JsonParser parser = JSON_FACTORY.createParser(json)) {
       parser.nextToken();
       for (JsonPointer remainingPath = pointer;
           !remainingPath.matches();
@@ -160,8 +162,8 @@ public final class EventTimeExtractor {
       case VALUE_NUMBER_INT ->
           parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
               ? Unusable.OUT_OF_RANGE
-              : values.ofNumber(parser.getLongValue());
-      case VALUE_NUMBER_FLOAT, VALUE_STRING -> values.ofText(parser.getText());
+              : timeParser.ofNumber(parser.getLongValue());
+      case VALUE_NUMBER_FLOAT, VALUE_STRING -> timeParser.ofText(parser.getText());
       case VALUE_NULL -> Unusable.MISSING;
       default -> Unusable.NOT_A_TIME;
     };

@@ -15,7 +15,7 @@ public record EventTimeSetting(EventTimeSpec spec, Map<String, EventTimeSpec> ov
     overrides = Map.copyOf(overrides);
   }
 
-  public EventTimeSpec of(String topic) {
+  public EventTimeSpec specFor(String topic) {
     return overrides.getOrDefault(topic, spec);
   }
 

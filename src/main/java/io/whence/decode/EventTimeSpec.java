@@ -11,18 +11,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Specifies where the event time is stored in a record and how to parse it. An example of the text form is {@code
- * value:/source/ts,unit=us,zone=UTC}. Immutable.
+ * Specifies where the event time is stored in a record and how to parse it. An example of the text
+ * form is {@code value:/source/ts,unit=us,zone=UTC}. Immutable.
  *
  * @param path a header name, or an RFC 6901 JSON Pointer
- * @param unit the unit of epoch numbers; if empty, only 13-digit numbers are accepted, and they are read as milliseconds
+ * @param unit the unit of epoch numbers; if empty, only 13-digit numbers are accepted, and they are
+ *     read as milliseconds
  * @param zone the time zone for timestamps without a UTC offset; if empty, such timestamps are
  *     rejected
  */
 public record EventTimeSpec(
     Part part, String path, Optional<EpochUnit> unit, Optional<ZoneId> zone) {
   private static final int MAX_CHARS = 1_024;
-  private static final Pattern FORM = Pattern.compile("(header|key|value):(\\P{Cc}+)");
+  private static final Pattern SPEC_PATTERN = Pattern.compile("(header|key|value):(\\P{Cc}+)");
   private static final Pattern LAST_OPTION = Pattern.compile("(.*),\\s*(\\w+)\\s*=([^,]*)");
   private static final Pattern BAD_ESCAPE = Pattern.compile("~(?![01])");
 
@@ -35,7 +36,7 @@ public record EventTimeSpec(
 
   /** Throws {@link IllegalArgumentException} with a cause and a remedy if the text is invalid. */
   public static EventTimeSpec parse(String text) {
-    Matcher matcher = FORM.matcher(text.strip());
+    Matcher matcher = SPEC_PATTERN.matcher(text.strip());
     if (text.length() > MAX_CHARS || !matcher.matches()) {
       throw new IllegalArgumentException(
           "expected header:NAME, value:/json/pointer or key:/json/pointer, optionally followed by"

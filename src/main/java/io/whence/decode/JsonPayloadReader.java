@@ -8,16 +8,16 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 
 /**
- * Reads a payload whose schema type is JSON Schema and writes it as compact JSON. The payload is not validated against the schema.
- * Immutable.
+ * Reads a payload whose schema type is JSON Schema and writes it as compact JSON. The payload is
+ * not validated against the schema. Immutable.
  */
 final class JsonPayloadReader implements PayloadReader {
-  private static final JsonFactory PARSERS = new JsonFactory();
+  private static final JsonFactory JSON_FACTORY = new JsonFactory();
 
   @Override
-  public void read(Frame frame, JsonGenerator json) throws IOException {
+  public void read(FramedPayload frame, JsonGenerator json) throws IOException {
     try (JsonParser parser =
-        PARSERS.createParser(frame.data(), frame.payloadOffset(), frame.payloadLength())) {
+        JSON_FACTORY.createParser(frame.data(), frame.payloadOffset(), frame.payloadLength())) {
       do {
         JsonToken token = parser.nextToken();
         if (token == null) {

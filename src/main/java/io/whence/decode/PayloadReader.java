@@ -6,5 +6,5 @@ import java.io.IOException;
 /** Converts the payloads of one schema to JSON. Thread-safe. */
 interface PayloadReader {
   /** Writes one document, or throws if the payload does not conform to the schema. */
-  void read(Frame frame, JsonGenerator json) throws IOException;
+  void read(FramedPayload frame, JsonGenerator json) throws IOException;
 }

@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The file descriptors of a Protobuf schema and its imports. Imports are resolved against the schema's references and the well-known .proto files that a Schema Registry treats as built in.
+ * The file descriptors of a Protobuf schema and its imports. Imports are resolved against the
+ * schema's references and the well-known .proto files that a Schema Registry treats as built in.
  * Immutable after construction.
  */
 final class ProtobufFiles {
@@ -64,19 +65,20 @@ final class ProtobufFiles {
   private final FileDescriptor root;
 
   /**
-   * Builds the descriptors from base64-encoded {@code FileDescriptorProto} messages. The references are keyed by import name and must be in dependency order.
+   * Builds the descriptors from base64-encoded {@code FileDescriptorProto} messages. The references
+   * are keyed by import name and must be in dependency order.
    */
   ProtobufFiles(String schema, Map<String, String> references) throws IOException {
     BUILT_IN.forEach(this::add);
     add(com.google.type.CalendarPeriod.getDescriptor().getFile());
     add(com.google.type.DayOfWeek.getDescriptor().getFile());
     add(com.google.type.Month.getDescriptor().getFile());
-    link(confluentDecimal("confluent/type/decimal.proto"));
-    link(confluentDecimal("confluent/types/decimal.proto"));
+    buildDescriptor(confluentDecimal("confluent/type/decimal.proto"));
+    buildDescriptor(confluentDecimal("confluent/types/decimal.proto"));
     for (Map.Entry<String, String> reference : references.entrySet()) {
-      link(parse(reference.getValue()).setName(reference.getKey()));
+      buildDescriptor(parse(reference.getValue()).setName(reference.getKey()));
     }
-    root = link(parse(schema));
+    root = buildDescriptor(parse(schema));
   }
 
   private static FileDescriptorProto.Builder parse(String schema) throws IOException {
@@ -93,7 +95,7 @@ final class ProtobufFiles {
    * Builds a file descriptor. Imports that only define options, such as confluent/meta.proto, may
    * remain unresolved.
    */
-  private FileDescriptor link(FileDescriptorProto.Builder file) throws IOException {
+  private FileDescriptor buildDescriptor(FileDescriptorProto.Builder file) throws IOException {
     List<FileDescriptor> imports = new ArrayList<>();
     for (String name : file.getDependencyList()) {
       if (files.containsKey(name)) {
@@ -110,13 +112,13 @@ final class ProtobufFiles {
 
   private FileDescriptor add(FileDescriptor file) {
     files.put(file.getName(), file);
-    file.getMessageTypes().forEach(this::index);
+    file.getMessageTypes().forEach(this::registerMessageType);
     return file;
   }
 
-  private void index(Descriptor message) {
+  private void registerMessageType(Descriptor message) {
     messages.put(message.getFullName(), message);
-    message.getNestedTypes().forEach(this::index);
+    message.getNestedTypes().forEach(this::registerMessageType);
   }
 
   private static FileDescriptorProto.Builder confluentDecimal(String name) {
@@ -136,7 +138,11 @@ final class ProtobufFiles {
     return FieldDescriptorProto.newBuilder().setName(name).setNumber(number).setType(type);
   }
 
-  /** Returns the message type that Confluent's message indexes identify. The first index selects a top-level message in the schema's own file, and each further index selects a nested message. The list must not be empty. */
+  /**
+   * Returns the message type that Confluent's message indexes identify. The first index selects a
+   * top-level message in the schema's own file, and each further index selects a nested message.
+   * The list must not be empty.
+   */
   Descriptor message(List<Integer> indexes) throws IOException {
     Descriptor message = child(root.getMessageTypes(), indexes.get(0));
     for (int index : indexes.subList(1, indexes.size())) {

@@ -18,13 +18,16 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Converts a Protobuf payload to JSON according to the standard Protobuf JSON mapping. The output uses the schema's field names and includes default values.
- * Unlike {@code JsonFormat}, it keeps fields that the schema lacks (as base64 under {@code
- * "@unknown"}), accepts an {@code Any} of an unknown type, and does not escape HTML characters, so that a text search can find those characters in the output. Immutable.
+ * Converts a Protobuf payload to JSON according to the standard Protobuf JSON mapping. The output
+ * uses the schema's field names and includes default values. Unlike {@code JsonFormat}, it keeps
+ * fields that the schema lacks (as base64 under {@code "@unknown"}), accepts an {@code Any} of an
+ * unknown type, and does not escape HTML characters, so that a text search can find those
+ * characters in the output. Immutable.
  */
 final class ProtobufReader implements PayloadReader {
   /**
-   * Limits the payload size, because a parsed message can need 75 times the payload's size on the heap.
+   * Limits the payload size, because a parsed message can need 75 times the payload's size on the
+   * heap.
    */
   private static final long MAX_PAYLOAD_BYTES =
       Math.max(1 << 20, Runtime.getRuntime().maxMemory() >> 8);
@@ -36,7 +39,7 @@ final class ProtobufReader implements PayloadReader {
   }
 
   @Override
-  public void read(Frame frame, JsonGenerator json) throws IOException {
+  public void read(FramedPayload frame, JsonGenerator json) throws IOException {
     Descriptor type = files.message(frame.readMessageIndexes());
     if (frame.payloadLength() > MAX_PAYLOAD_BYTES) {
       throw new IOException(
@@ -44,7 +47,7 @@ final class ProtobufReader implements PayloadReader {
     }
     CodedInputStream input =
         CodedInputStream.newInstance(frame.data(), frame.payloadOffset(), frame.payloadLength());
-    message(parse(type, input), json);
+    writeMessage(parse(type, input), json);
   }
 
   private static Message parse(Descriptor type, CodedInputStream input) throws IOException {
@@ -54,35 +57,37 @@ final class ProtobufReader implements PayloadReader {
     return message;
   }
 
-  private void message(Message message, JsonGenerator json) throws IOException {
+  private void writeMessage(Message message, JsonGenerator json) throws IOException {
     Descriptor type = message.getDescriptorForType();
     switch (type.getFullName()) {
       case "google.protobuf.Timestamp" ->
           json.writeString(
-              Instant.ofEpochSecond((long) get(message, 1), (int) get(message, 2)).toString());
+              Instant.ofEpochSecond((long) fieldValue(message, 1), (int) fieldValue(message, 2))
+                  .toString());
       case "google.protobuf.Duration" -> {
         BigDecimal seconds =
-            BigDecimal.valueOf((int) get(message, 2), 9)
-                .add(BigDecimal.valueOf((long) get(message, 1)));
+            BigDecimal.valueOf((int) fieldValue(message, 2), 9)
+                .add(BigDecimal.valueOf((long) fieldValue(message, 1)));
         json.writeString(seconds.stripTrailingZeros().toPlainString() + "s");
       }
       case "confluent.type.Decimal" ->
           json.writeString(
-              Decimals.text(
-                  ((ByteString) get(message, 1)).asReadOnlyByteBuffer(), (int) get(message, 3)));
-      case "google.protobuf.Any" -> any(message, json);
+              Decimals.format(
+                  ((ByteString) fieldValue(message, 1)).asReadOnlyByteBuffer(),
+                  (int) fieldValue(message, 3)));
+      case "google.protobuf.Any" -> writeAny(message, json);
       case "google.protobuf.Value" -> {
         FieldDescriptor kind = message.getOneofFieldDescriptor(type.getOneofs().get(0));
-        unwrap(message, kind == null ? type.findFieldByNumber(1) : kind, json);
+        writeUnwrapped(message, kind == null ? type.findFieldByNumber(1) : kind, json);
       }
       case "google.protobuf.Struct", "google.protobuf.ListValue" ->
-          unwrap(message, type.findFieldByNumber(1), json);
+          writeUnwrapped(message, type.findFieldByNumber(1), json);
       default -> {
         if (type.getFile().getName().equals("google/protobuf/wrappers.proto")) {
-          unwrap(message, type.findFieldByNumber(1), json);
+          writeUnwrapped(message, type.findFieldByNumber(1), json);
         } else {
           json.writeStartObject();
-          fields(message, json);
+          writeFields(message, json);
           json.writeEndObject();
         }
       }
@@ -90,23 +95,25 @@ final class ProtobufReader implements PayloadReader {
   }
 
   /**
-   * Writes the single field of a wrapper type. An unset field of message type is rejected. Otherwise, a schema that redefines a wrapper type to contain itself would cause infinite recursion, which the JSON depth limit would not stop because no JSON is written.
+   * Writes the single field of a wrapper type. An unset field of message type is rejected.
+   * Otherwise, a schema that redefines a wrapper type to contain itself would cause infinite
+   * recursion, which the JSON depth limit would not stop because no JSON is written.
    */
-  private void unwrap(Message message, FieldDescriptor field, JsonGenerator json)
+  private void writeUnwrapped(Message message, FieldDescriptor field, JsonGenerator json)
       throws IOException {
     if (!field.isRepeated()
         && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
         && !message.hasField(field)) {
       throw new IOException("the schema redefines " + field.getContainingType().getFullName());
     }
-    field(message, field, json);
+    writeField(message, field, json);
   }
 
-  private void fields(Message message, JsonGenerator json) throws IOException {
+  private void writeFields(Message message, JsonGenerator json) throws IOException {
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (!field.hasPresence() || message.hasField(field)) {
         json.writeFieldName(field.getName());
-        field(message, field, json);
+        writeField(message, field, json);
       }
     }
     if (message.getUnknownFields().getSerializedSize() > 0) {
@@ -114,9 +121,9 @@ final class ProtobufReader implements PayloadReader {
     }
   }
 
-  private void any(Message any, JsonGenerator json) throws IOException {
-    String url = (String) get(any, 1);
-    ByteString bytes = (ByteString) get(any, 2);
+  private void writeAny(Message any, JsonGenerator json) throws IOException {
+    String url = (String) fieldValue(any, 1);
+    ByteString bytes = (ByteString) fieldValue(any, 2);
     Optional<Descriptor> type = files.message(url.substring(url.lastIndexOf('/') + 1));
     json.writeStartObject();
     json.writeStringField("@type", url);
@@ -124,53 +131,56 @@ final class ProtobufReader implements PayloadReader {
       json.writeBinaryField("@unknown", bytes.toByteArray());
     } else if (type.get().getFullName().startsWith("google.protobuf.")) {
       json.writeFieldName("value");
-      message(parse(type.get(), bytes.newCodedInput()), json);
+      writeMessage(parse(type.get(), bytes.newCodedInput()), json);
     } else {
-      fields(parse(type.get(), bytes.newCodedInput()), json);
+      writeFields(parse(type.get(), bytes.newCodedInput()), json);
     }
     json.writeEndObject();
   }
 
-  private void field(Message message, FieldDescriptor field, JsonGenerator json)
+  private void writeField(Message message, FieldDescriptor field, JsonGenerator json)
       throws IOException {
     Object value = message.getField(field);
     if (field.isMapField()) {
-      map(field.getMessageType(), (List<?>) value, json);
+      writeMap(field.getMessageType(), (List<?>) value, json);
     } else if (field.isRepeated()) {
       json.writeStartArray();
       for (Object element : (List<?>) value) {
-        value(field, element, json);
+        writeValue(field, element, json);
       }
       json.writeEndArray();
     } else {
-      value(field, value, json);
+      writeValue(field, value, json);
     }
   }
 
   /** Writes a map field. As in Protobuf, the last entry for a key replaces earlier ones. */
-  private void map(Descriptor entryType, List<?> entries, JsonGenerator json) throws IOException {
+  private void writeMap(Descriptor entryType, List<?> entries, JsonGenerator json)
+      throws IOException {
     Map<String, Object> values = new LinkedHashMap<>();
     for (Object entry : entries) {
       values.put(
-          text(entryType.findFieldByNumber(1), get((Message) entry, 1)), get((Message) entry, 2));
+          formatScalar(entryType.findFieldByNumber(1), fieldValue((Message) entry, 1)),
+          fieldValue((Message) entry, 2));
     }
     json.writeStartObject();
     for (Map.Entry<String, Object> entry : values.entrySet()) {
       json.writeFieldName(entry.getKey());
-      value(entryType.findFieldByNumber(2), entry.getValue(), json);
+      writeValue(entryType.findFieldByNumber(2), entry.getValue(), json);
     }
     json.writeEndObject();
   }
 
-  private void value(FieldDescriptor field, Object value, JsonGenerator json) throws IOException {
+  private void writeValue(FieldDescriptor field, Object value, JsonGenerator json)
+      throws IOException {
     switch (field.getJavaType()) {
-      case INT -> json.writeNumber(text(field, value));
-      case LONG, STRING -> json.writeString(text(field, value));
+      case INT -> json.writeNumber(formatScalar(field, value));
+      case LONG, STRING -> json.writeString(formatScalar(field, value));
       case FLOAT -> json.writeNumber((float) value);
       case DOUBLE -> json.writeNumber((double) value);
       case BOOLEAN -> json.writeBoolean((boolean) value);
       case BYTE_STRING -> json.writeBinary(((ByteString) value).toByteArray());
-      case MESSAGE -> message((Message) value, json);
+      case MESSAGE -> writeMessage((Message) value, json);
       case ENUM -> {
         EnumValueDescriptor symbol = (EnumValueDescriptor) value;
         if (symbol.getType().getFullName().equals("google.protobuf.NullValue")) {
@@ -184,7 +194,7 @@ final class ProtobufReader implements PayloadReader {
     }
   }
 
-  private static String text(FieldDescriptor field, Object value) {
+  private static String formatScalar(FieldDescriptor field, Object value) {
     return switch (field.getType()) {
       case UINT32, FIXED32 -> Integer.toUnsignedString((int) value);
       case UINT64, FIXED64 -> Long.toUnsignedString((long) value);
@@ -192,7 +202,7 @@ final class ProtobufReader implements PayloadReader {
     };
   }
 
-  private static Object get(Message message, int number) {
+  private static Object fieldValue(Message message, int number) {
     return message.getField(
         Objects.requireNonNull(message.getDescriptorForType().findFieldByNumber(number)));
   }

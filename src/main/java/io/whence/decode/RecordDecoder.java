@@ -17,9 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes record keys and values to JSON, using the writer's schema from a Schema Registry. A schema that is not cached
- * is fetched with a blocking request, so never call this on an event loop. Every method throws
- * {@code REGISTRY_UNAVAILABLE} if that request fails. Thread-safe.
+ * Decodes record keys and values to JSON, using the writer's schema from a Schema Registry. A
+ * schema that is not cached is fetched with a blocking request, so never call this on an event
+ * loop. Every method throws {@code REGISTRY_UNAVAILABLE} if that request fails. Thread-safe.
  */
 public final class RecordDecoder {
   private static final String KEY_HEADER = "__key_schema_id";
@@ -27,7 +27,7 @@ public final class RecordDecoder {
   private static final int MAX_DEPTH = 100;
   private static final long MAX_JSON_BYTES =
       Math.max(1 << 20, Math.min(16 << 20, Runtime.getRuntime().maxMemory() >> 5));
-  private static final JsonFactory GENERATORS =
+  private static final JsonFactory JSON_FACTORY =
       JsonFactory.builder()
           .streamWriteConstraints(
               StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
@@ -47,19 +47,20 @@ public final class RecordDecoder {
   }
 
   /**
-   * Returns a decoder that has its own schema cache and backs off after a registry failure. Use that decoder on shared threads, so that an unresponsive registry cannot keep them blocked.
+   * Returns a decoder that has its own schema cache and backs off after a registry failure. Use
+   * that decoder on shared threads, so that an unresponsive registry cannot keep them blocked.
    */
   public RecordDecoder withBackoff() {
     return new RecordDecoder(schemas.withBackoff());
   }
 
   /** Decodes a key. Returns empty if the key is null or has no schema ID. */
-  public Optional<Decoded> key(byte @Nullable [] key, List<SourceRecord.Header> headers) {
+  public Optional<Decoded> decodeKey(byte @Nullable [] key, List<SourceRecord.Header> headers) {
     return decode(key, headers, KEY_HEADER);
   }
 
   /** Decodes a value. Returns empty if the value is null or has no schema ID. */
-  public Optional<Decoded> value(byte @Nullable [] value, List<SourceRecord.Header> headers) {
+  public Optional<Decoded> decodeValue(byte @Nullable [] value, List<SourceRecord.Header> headers) {
     return decode(value, headers, VALUE_HEADER);
   }
 
@@ -70,7 +71,7 @@ public final class RecordDecoder {
         return true;
       }
     }
-    return Frame.ofPrefix(data).isPresent();
+    return FramedPayload.ofPrefix(data).isPresent();
   }
 
   private Optional<Decoded> decode(
@@ -84,20 +85,20 @@ public final class RecordDecoder {
       byte[] header = headers.get(i).value();
       if (header != null && headers.get(i).key().equals(headerName)) {
         return Optional.of(
-            Frame.ofHeader(header, data)
+            FramedPayload.ofHeader(header, data)
                 .map(this::decode)
                 .orElseGet(
                     () -> new Decoded(null, null, "the " + headerName + " header is malformed")));
       }
     }
-    return Frame.ofPrefix(data).map(this::decode);
+    return FramedPayload.ofPrefix(data).map(this::decode);
   }
 
-  private Decoded decode(Frame frame) {
+  private Decoded decode(FramedPayload frame) {
     try {
       PayloadReader reader = schemas.reader(frame.schema());
       BoundedBuffer buffer = new BoundedBuffer(frame.payloadLength());
-      try (JsonGenerator json = GENERATORS.createGenerator(buffer)) {
+      try (JsonGenerator json = JSON_FACTORY.createGenerator(buffer)) {
         reader.read(frame, json);
       }
       return new Decoded(frame.schema(), buffer.bytes.toByteArray(), "");

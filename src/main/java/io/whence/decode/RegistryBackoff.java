@@ -10,8 +10,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps Schema Registry requests to limit the effect of a registry outage on event-time indexing. After a failure, requests are suspended, so
- * that a hung registry blocks a shared thread for at most a fifth of the time. If a request fails but the same path was fetched successfully before, the cached response is returned. The indexing of a partition therefore stops only at a record whose schema is not cached. Thread-safe.
+ * Wraps Schema Registry requests to limit the effect of a registry outage on event-time indexing.
+ * After a failure, requests are suspended, so that a hung registry blocks a shared thread for at
+ * most a fifth of the time. If a request fails but the same path was fetched successfully before,
+ * the cached response is returned. The indexing of a partition therefore stops only at a record
+ * whose schema is not cached. Thread-safe.
  */
 final class RegistryBackoff implements Function<String, Optional<JsonObject>> {
   /** The pause after a failure, as a multiple of the failed request's duration. */

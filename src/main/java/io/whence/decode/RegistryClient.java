@@ -78,13 +78,14 @@ final class RegistryClient {
     if (status == 404 && String.valueOf(body.get("error_code")).matches("404\\d\\d")) {
       return Optional.empty();
     }
-    throw new UnexpectedResponse("HTTP " + status + remedy(status));
+    throw new UnexpectedResponseException("HTTP " + status + remedy(status));
   }
 
   private static JsonObject parse(InputStream input) throws IOException {
     byte[] bytes = input.readNBytes(MAX_RESPONSE_BYTES);
     if (input.read() >= 0) {
-      throw new UnexpectedResponse("the response exceeds " + MAX_RESPONSE_BYTES + " bytes");
+      throw new UnexpectedResponseException(
+          "the response exceeds " + MAX_RESPONSE_BYTES + " bytes");
     }
     try {
       JsonElement body = JsonParser.parseString(new String(bytes, UTF_8));
@@ -104,7 +105,7 @@ final class RegistryClient {
   }
 
   private static String describe(Exception failure) {
-    if (failure instanceof UnexpectedResponse) {
+    if (failure instanceof UnexpectedResponseException) {
       return String.valueOf(failure.getMessage());
     }
     return (failure instanceof UnknownHostException ? "unknown host" : failure.getMessage())
@@ -113,10 +114,10 @@ final class RegistryClient {
             : "; check the URL and that the registry is running");
   }
 
-  private static final class UnexpectedResponse extends IOException {
+  private static final class UnexpectedResponseException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    UnexpectedResponse(String message) {
+    UnexpectedResponseException(String message) {
       super(message);
     }
   }

@@ -33,7 +33,7 @@ public final class RegistrySettings {
       Map.of(
           "bearer.auth.logical.cluster", "target-sr-cluster",
           "bearer.auth.identity.pool.id", "Confluent-Identity-Pool-Id");
-  private static final Set<String> KEYS =
+  private static final Set<String> PROPERTY_NAMES =
       Set.of("url", USER_INFO, BASIC_SOURCE, TOKEN, BEARER_SOURCE);
   private static final ConfigDef SSL = new ConfigDef().withClientSslSupport();
 
@@ -49,14 +49,14 @@ public final class RegistrySettings {
     for (String url : settings.getOrDefault("url", "").split(",", -1)) {
       addUrl(url.strip());
     }
-    requireSource(settings, BASIC_SOURCE, "URL", "USER_INFO");
-    requireSource(settings, BEARER_SOURCE, "STATIC_TOKEN");
-    Optional.ofNullable(settings.get(USER_INFO)).ifPresent(this::useBasic);
+    requireSupportedCredentialsSource(settings, BASIC_SOURCE, "URL", "USER_INFO");
+    requireSupportedCredentialsSource(settings, BEARER_SOURCE, "STATIC_TOKEN");
+    Optional.ofNullable(settings.get(USER_INFO)).ifPresent(this::setBasicAuth);
     Optional.ofNullable(settings.get(TOKEN))
-        .ifPresent(token -> header("Authorization", "Bearer " + token, TOKEN));
+        .ifPresent(token -> putHeader("Authorization", "Bearer " + token, TOKEN));
     BEARER_HEADERS.forEach(
         (key, name) ->
-            Optional.ofNullable(settings.get(key)).ifPresent(value -> header(name, value, key)));
+            Optional.ofNullable(settings.get(key)).ifPresent(value -> putHeader(name, value, key)));
     tls =
         settings.keySet().stream().anyMatch(SSL.names()::contains)
             ? Optional.of(socketFactory(settings))
@@ -64,16 +64,17 @@ public final class RegistrySettings {
   }
 
   /** Returns whether a key in a client properties file configures the registry instead of Kafka. */
-  public static boolean isKey(String key) {
+  public static boolean isRegistryProperty(String key) {
     String name = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
     if (name.equals("url") || SSL.names().contains(name)) {
       return key.startsWith(PREFIX);
     }
-    return KEYS.contains(name) || BEARER_HEADERS.containsKey(name);
+    return PROPERTY_NAMES.contains(name) || BEARER_HEADERS.containsKey(name);
   }
 
   /**
-   * Reads the Schema Registry settings from client properties, and loads the configured key store and trust store.
+   * Reads the Schema Registry settings from client properties, and loads the configured key store
+   * and trust store.
    *
    * @param url overrides {@code schema.registry.url}
    * @return the settings, or empty if no URL is configured
@@ -90,7 +91,7 @@ public final class RegistrySettings {
           .originals()
           .forEach(
               (key, value) -> {
-                if (isKey(key)) {
+                if (isRegistryProperty(key)) {
                   settings.put(key.replace(PREFIX, ""), String.valueOf(value).strip());
                 }
               });
@@ -113,7 +114,7 @@ public final class RegistrySettings {
           && address.matches("([\\w.-]+|\\[[\\w:.%]+])(:\\d{1,5})?")
           && !url.getRawPath().contains("@")) {
         if (at >= 0) {
-          useBasic(authority.substring(0, at));
+          setBasicAuth(authority.substring(0, at));
         }
         urls.add(url.getScheme() + "://" + address + url.getRawPath().replaceFirst("/+$", ""));
         return;
@@ -126,7 +127,7 @@ public final class RegistrySettings {
             + " special characters in a password percent-encoded");
   }
 
-  private void useBasic(String userInfo) {
+  private void setBasicAuth(String userInfo) {
     if (!userInfo.contains(":")) {
       throw new IllegalArgumentException(USER_INFO + " must be USER:PASSWORD");
     }
@@ -134,14 +135,15 @@ public final class RegistrySettings {
         "Authorization", "Basic " + Base64.getEncoder().encodeToString(userInfo.getBytes(UTF_8)));
   }
 
-  private void header(String name, String value, String key) {
+  private void putHeader(String name, String value, String key) {
     if (!value.matches("[ -~]+")) {
       throw new IllegalArgumentException(key + " must be printable ASCII on one line");
     }
     headers.put(name, value);
   }
 
-  private static void requireSource(Map<String, String> settings, String key, String... supported) {
+  private static void requireSupportedCredentialsSource(
+      Map<String, String> settings, String key, String... supported) {
     if (!List.of(supported).contains(settings.getOrDefault(key, supported[0]))) {
       throw new IllegalArgumentException(
           "%s must be %s; set the credentials in %s or %s"

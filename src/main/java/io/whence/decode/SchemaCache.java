@@ -26,7 +26,10 @@ import java.util.function.Function;
  * Thread-safe.
  */
 final class SchemaCache {
-  /** The maximum text length of one schema including its references. The same limit applies to the total length of all cached schemas. */
+  /**
+   * The maximum text length of one schema including its references. The same limit applies to the
+   * total length of all cached schemas.
+   */
   private static final int MAX_SCHEMA_CHARS = 8 << 20;
 
   /**
@@ -60,7 +63,8 @@ final class SchemaCache {
   private record Entry(PayloadReader reader, int weight) {}
 
   /**
-   * Creates a cache. {@code registry} takes a REST API path and returns the registry's response, as {@link RegistryClient#get} does.
+   * Creates a cache. {@code registry} takes a REST API path and returns the registry's response, as
+   * {@link RegistryClient#get} does.
    */
   SchemaCache(Function<String, Optional<JsonObject>> registry) {
     this.registry = registry;
@@ -115,18 +119,19 @@ final class SchemaCache {
 
     private final Set<String> visited = new HashSet<>();
     private int weight = ENTRY_WEIGHT;
-    private String format = "";
+    private String formatParameter = "";
 
     Entry load(SchemaId id) throws IOException {
       JsonObject schema = fetch(id.path(), "it");
       String type = schema.has("schemaType") ? schema.get("schemaType").getAsString() : "AVRO";
       PayloadReader reader =
           switch (type) {
-            case "AVRO" -> new AvroReader(resolve(schema), references.values());
+            case "AVRO" -> new AvroReader(loadReferencesAndGetText(schema), references.values());
             case "PROTOBUF" -> {
               // Request a serialized file descriptor, which avoids parsing the .proto language.
-              format = "format=serialized";
-              String file = resolve(fetch(id.path() + "?" + format, "it"));
+              formatParameter = "format=serialized";
+              String file =
+                  loadReferencesAndGetText(fetch(id.path() + "?" + formatParameter, "it"));
               yield new ProtobufReader(new ProtobufFiles(file, references));
             }
             case "JSON" -> new JsonPayloadReader();
@@ -136,7 +141,7 @@ final class SchemaCache {
     }
 
     /** Loads a schema's references and returns its text. */
-    private String resolve(JsonObject schema) throws IOException {
+    private String loadReferencesAndGetText(JsonObject schema) throws IOException {
       String text = schema.get("schema").getAsString();
       weight += text.length();
       if (weight > MAX_SCHEMA_CHARS || visited.size() > MAX_REFERENCES) {
@@ -160,11 +165,11 @@ final class SchemaCache {
               .formatted(
                   UrlEscapers.urlPathSegmentEscaper().escape(subject),
                   reference.get("version").getAsInt(),
-                  format.isEmpty() ? "" : "&" + format);
+                  formatParameter.isEmpty() ? "" : "&" + formatParameter);
       // Load each reference only once. Avro references are identified by registry path instead of
       // by name, because Avro's parser rejects a type that is defined twice.
-      if (visited.add(format.isEmpty() ? path : name)) {
-        String text = resolve(fetch(path, "its reference " + name));
+      if (visited.add(formatParameter.isEmpty() ? path : name)) {
+        String text = loadReferencesAndGetText(fetch(path, "its reference " + name));
         references.putIfAbsent(name, text);
       }
     }

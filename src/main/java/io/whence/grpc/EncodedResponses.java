@@ -17,7 +17,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Builds a gRPC service definition in which selected methods respond with already serialized bytes instead of generated protobuf messages. Only the response marshaller of each method descriptor changes, so gRPC server reflection still works. Not thread-safe.
+ * Builds a gRPC service definition in which selected methods respond with already serialized bytes
+ * instead of generated protobuf messages. Only the response marshaller of each method descriptor
+ * changes, so gRPC server reflection still works. Not thread-safe.
  */
 final class EncodedResponses {
   private final ServiceDescriptor original;
@@ -34,7 +36,8 @@ final class EncodedResponses {
       MethodDescriptor<Q, ?> method, ServerCalls.UnaryMethod<Q, EncodedMessage> handler) {
     methods.replace(
         method.getFullMethodName(),
-        ServerMethodDefinition.create(encoded(method), ServerCalls.asyncUnaryCall(handler)));
+        ServerMethodDefinition.create(
+            withEncodedResponse(method), ServerCalls.asyncUnaryCall(handler)));
     return this;
   }
 
@@ -43,11 +46,11 @@ final class EncodedResponses {
     methods.replace(
         method.getFullMethodName(),
         ServerMethodDefinition.create(
-            encoded(method), ServerCalls.asyncBidiStreamingCall(handler)));
+            withEncodedResponse(method), ServerCalls.asyncBidiStreamingCall(handler)));
     return this;
   }
 
-  ServerServiceDefinition service() {
+  ServerServiceDefinition build() {
     ServiceDescriptor.Builder descriptor =
         ServiceDescriptor.newBuilder(original.getName())
             .setSchemaDescriptor(original.getSchemaDescriptor());
@@ -57,7 +60,8 @@ final class EncodedResponses {
     return service.build();
   }
 
-  private static <Q> MethodDescriptor<Q, EncodedMessage> encoded(MethodDescriptor<Q, ?> method) {
+  private static <Q> MethodDescriptor<Q, EncodedMessage> withEncodedResponse(
+      MethodDescriptor<Q, ?> method) {
     return method.toBuilder(method.getRequestMarshaller(), new Marshaller()).build();
   }
 

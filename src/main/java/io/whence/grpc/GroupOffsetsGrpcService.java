@@ -32,7 +32,10 @@ class GroupOffsetsGrpcService extends GroupOffsetsServiceGrpc.GroupOffsetsServic
     this.operations = operations;
   }
 
-  /** Registers the CommitOffset handler explicitly. It responds with already serialized bytes, so it cannot override the generated service method. */
+  /**
+   * Registers the CommitOffset handler explicitly. It responds with already serialized bytes, so it
+   * cannot override the generated service method.
+   */
   @Override
   public ServerServiceDefinition bindService() {
     return new EncodedResponses(super.bindService())
@@ -40,7 +43,7 @@ class GroupOffsetsGrpcService extends GroupOffsetsServiceGrpc.GroupOffsetsServic
             GroupOffsetsServiceGrpc.getCommitOffsetMethod(),
             (request, observer) ->
                 UnaryCall.run(dispatcher, operations.commitOffset, request, observer))
-        .service();
+        .build();
   }
 
   @Override

@@ -87,10 +87,10 @@ public final class GrpcContexts {
         deadline == null
             ? OptionalLong.empty()
             : OptionalLong.of(deadline.timeRemaining(TimeUnit.NANOSECONDS) + System.nanoTime()),
-        new ContextSignal(context));
+        new CancellationSignalAdapter(context));
   }
 
-  private record ContextSignal(Context context) implements RequestContext.Signal {
+  private record CancellationSignalAdapter(Context context) implements RequestContext.Signal {
     @Override
     public boolean isCancelled() {
       return context.isCancelled();

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Maps error reasons to gRPC status codes and details. A test verifies that docs/errors.md matches this mapping. Messages and metadata values are truncated because clients limit the size of trailers.
+ * Maps error reasons to gRPC status codes and details. A test verifies that docs/errors.md matches
+ * this mapping. Messages and metadata values are truncated because clients limit the size of
+ * trailers.
  */
 public final class GrpcErrors {
   /** The domain of every {@link ErrorInfo}. */

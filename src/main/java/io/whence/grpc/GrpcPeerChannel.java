@@ -29,7 +29,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for the {@link PeerGrpcService} of another Whence node. It opens an additional connection when all existing connections have reached the server's limit on concurrent streams, so that long-lived streaming calls cannot delay lookups. Thread-safe.
+ * A client for the {@link PeerGrpcService} of another Whence node. It opens an additional
+ * connection when all existing connections have reached the server's limit on concurrent streams,
+ * so that long-lived streaming calls cannot delay lookups. Thread-safe.
  */
 public final class GrpcPeerChannel implements PeerChannel {
   private static final int MAX_RESPONSE_BYTES = 256 << 20;
@@ -37,17 +39,17 @@ public final class GrpcPeerChannel implements PeerChannel {
   private final String source;
   private final Cluster cluster;
   private final Member member;
-  private final Function<String, ManagedChannelBuilder<?>> builders;
+  private final Function<String, ManagedChannelBuilder<?>> channelBuilderFactory;
   private final int callsPerConnection;
 
   @GuardedBy("this")
   private final List<PeerConnection> connections = new ArrayList<>();
 
-  private record PeerConnection(ManagedChannel channel, Semaphore calls) {}
+  private record PeerConnection(ManagedChannel channel, Semaphore callPermits) {}
 
   /**
-   * Creates a channel to a node. {@code channelBuilderFactory} takes a {@code HOST:PORT} address and returns a
-   * channel builder with its threads and TLS configured.
+   * Creates a channel to a node. {@code channelBuilderFactory} takes a {@code HOST:PORT} address
+   * and returns a channel builder with its threads and TLS configured.
    */
   public GrpcPeerChannel(
       String source,
@@ -58,7 +60,7 @@ public final class GrpcPeerChannel implements PeerChannel {
     this.source = source;
     this.cluster = cluster;
     this.member = member;
-    this.builders = channelBuilderFactory;
+    this.channelBuilderFactory = channelBuilderFactory;
     this.callsPerConnection = callsPerConnection;
   }
 
@@ -93,7 +95,7 @@ public final class GrpcPeerChannel implements PeerChannel {
     try {
       PeerConnection connection = acquire();
       ClientCall<Q, R> call = connection.channel().newCall(method, options);
-      Responses<R> responses = new Responses<>(onMessage);
+      PeerResponseListener<R> responses = new PeerResponseListener<>(onMessage);
       call.start(responses, headers);
       call.request(Integer.MAX_VALUE);
       call.sendMessage(request);
@@ -101,7 +103,7 @@ public final class GrpcPeerChannel implements PeerChannel {
       var unused =
           responses.result.whenComplete(
               (ignored, failure) -> {
-                connection.calls().release();
+                connection.callPermits().release();
                 if (failure != null) {
                   call.cancel("the response is no longer needed", null);
                 }
@@ -117,12 +119,12 @@ public final class GrpcPeerChannel implements PeerChannel {
 
   private synchronized PeerConnection acquire() {
     for (PeerConnection connection : connections) {
-      if (connection.calls().tryAcquire()) {
+      if (connection.callPermits().tryAcquire()) {
         return connection;
       }
     }
     ManagedChannel channel =
-        builders
+        channelBuilderFactory
             .apply(member.address())
             .directExecutor()
             .maxInboundMessageSize(MAX_RESPONSE_BYTES)
@@ -143,15 +145,15 @@ public final class GrpcPeerChannel implements PeerChannel {
   }
 
   /**
-   * Receives the responses of one call, and accepts them only if they carry the authentication token of the node
-   * that was called.
+   * Receives the responses of one call, and accepts them only if they carry the authentication
+   * token of the node that was called.
    */
-  private final class Responses<R> extends ClientCall.Listener<R> {
+  private final class PeerResponseListener<R> extends ClientCall.Listener<R> {
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final Consumer<R> consumer;
     private @Nullable R lastMessage;
 
-    Responses(Consumer<R> consumer) {
+    PeerResponseListener(Consumer<R> consumer) {
       this.consumer = consumer;
     }
 

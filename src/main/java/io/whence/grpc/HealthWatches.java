@@ -12,12 +12,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Closes the streaming Watch calls of the gRPC health service at shutdown. A client with health checking enabled keeps such a call open for as long as it is connected, which would otherwise block a graceful shutdown. Thread-safe.
+ * Closes the streaming Watch calls of the gRPC health service at shutdown. A client with health
+ * checking enabled keeps such a call open for as long as it is connected, which would otherwise
+ * block a graceful shutdown. Thread-safe.
  */
 public final class HealthWatches implements ServerInterceptor {
   private static final String WATCH = "grpc.health.v1.Health/Watch";
 
-  private final Set<InterceptedServerCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+  private final Set<InterceptedServerCall<?, ?>> openWatches = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
   @Override
@@ -28,7 +30,7 @@ public final class HealthWatches implements ServerInterceptor {
     }
     InterceptedServerCall<Q, R> watch =
         new InterceptedServerCall<>(call, Context.current(), Context.current().getDeadline());
-    open.add(watch);
+    openWatches.add(watch);
     ServerCall.Listener<Q> listener = next.startCall(watch, headers);
     if (draining) {
       watch.closeWithError(draining()); // The watch was opened after drain().
@@ -36,13 +38,13 @@ public final class HealthWatches implements ServerInterceptor {
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onCancel() {
-        open.remove(watch);
+        openWatches.remove(watch);
         super.onCancel();
       }
 
       @Override
       public void onComplete() {
-        open.remove(watch);
+        openWatches.remove(watch);
         super.onComplete();
       }
     };
@@ -51,7 +53,7 @@ public final class HealthWatches implements ServerInterceptor {
   /** Closes current and future watches. Their clients have already been sent NOT_SERVING. */
   public void drain() {
     draining = true;
-    open.forEach(watch -> watch.closeWithError(draining()));
+    openWatches.forEach(watch -> watch.closeWithError(draining()));
   }
 
   private static WhenceException draining() {

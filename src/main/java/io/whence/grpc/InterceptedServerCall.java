@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server call that an interceptor can close. Writes are dropped once the call is closed. They are
- * also dropped when the deadline is about to pass, because gRPC sends RST_STREAM at the deadline, and HTTP/2 does not allow further frames on a stream that was reset. Thread-safe.
+ * also dropped when the deadline is about to pass, because gRPC sends RST_STREAM at the deadline,
+ * and HTTP/2 does not allow further frames on a stream that was reset. Thread-safe.
  */
 final class InterceptedServerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   /**
-   * The minimum time that must remain until the deadline for a write to be allowed. This is best effort, because the
-   * thread may be paused for longer than the margin.
+   * The minimum time that must remain until the deadline for a write to be allowed. This is best
+   * effort, because the thread may be paused for longer than the margin.
    */
   private static final long WRITE_MARGIN_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 

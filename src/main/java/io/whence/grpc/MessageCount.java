@@ -13,7 +13,8 @@ import java.io.IOException;
  */
 final class MessageCount {
   /**
-   * The maximum number of nested messages. A request within the limits in {@code CallLimits} always stays below this maximum.
+   * The maximum number of nested messages. A request within the limits in {@code CallLimits} always
+   * stays below this maximum.
    */
   static final int LIMIT = 250_000;
 
@@ -33,11 +34,11 @@ final class MessageCount {
    */
   static boolean exceedsLimit(Descriptor type, byte[] bytes) throws IOException {
     MessageCount counter = new MessageCount(CodedInputStream.newInstance(bytes));
-    counter.add(type, 0);
+    counter.countNestedMessages(type, 0);
     return counter.count > LIMIT;
   }
 
-  private void add(Descriptor type, int depth) throws IOException {
+  private void countNestedMessages(Descriptor type, int depth) throws IOException {
     for (int tag = in.readTag(); tag != 0 && count <= LIMIT; tag = in.readTag()) {
       FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
       boolean isDelimited = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
@@ -48,7 +49,7 @@ final class MessageCount {
       }
       if (isMessage && depth < MAX_DEPTH) {
         int previousLimit = in.pushLimit(in.readRawVarint32());
-        add(field.getMessageType(), depth + 1);
+        countNestedMessages(field.getMessageType(), depth + 1);
         in.skipRawBytes(Math.max(0, in.getBytesUntilLimit()));
         in.popLimit(previousLimit);
       } else if (!in.skipField(tag)) {

@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Passes calls from other Whence nodes to the dispatcher. This is the only service that accepts peer tokens, which the nodes of a Whence cluster use to authenticate to each other. It authenticates the calling node before reading the request, and returns this
- * node's token so that the caller can authenticate the response.
+ * Passes calls from other Whence nodes to the dispatcher. This is the only service that accepts
+ * peer tokens, which the nodes of a Whence cluster use to authenticate to each other. It
+ * authenticates the calling node before reading the request, and returns this node's token so that
+ * the caller can authenticate the response.
  */
 public final class PeerGrpcService {
   static final Metadata.Key<String> SOURCE =

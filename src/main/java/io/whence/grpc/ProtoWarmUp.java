@@ -16,7 +16,8 @@ import io.whence.v1.TimestampQueryResult;
 import java.util.List;
 
 /**
- * Loads protobuf descriptors at startup. Loading takes seconds on a busy machine, and would otherwise block the event loop that handles the first call. Immutable.
+ * Loads protobuf descriptors at startup. Loading takes seconds on a busy machine, and would
+ * otherwise block the event loop that handles the first call. Immutable.
  */
 public final class ProtoWarmUp {
   private ProtoWarmUp() {}
@@ -37,7 +38,8 @@ public final class ProtoWarmUp {
             .addResults(TimestampQueryResult.newBuilder().addAnswers(TimestampAnswer.newBuilder()))
             .build();
     try {
-      ResolveTimestampRequest parsedRequest = ResolveTimestampRequest.parseFrom(request.toByteString());
+      ResolveTimestampRequest parsedRequest =
+          ResolveTimestampRequest.parseFrom(request.toByteString());
       List<FileDescriptor> files =
           List.of(
               parsedRequest.getDescriptorForType().getFile(),

@@ -25,7 +25,8 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
   }
 
   /**
-   * Registers the handlers for timestamp and time window lookups explicitly. They respond with already serialized bytes, so they cannot override the generated service methods.
+   * Registers the handlers for timestamp and time window lookups explicitly. They respond with
+   * already serialized bytes, so they cannot override the generated service methods.
    */
   @Override
   public ServerServiceDefinition bindService() {
@@ -39,7 +40,7 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
             (request, observer) ->
                 UnaryCall.run(dispatcher, operations.resolveWindow, request, observer))
         .bidiStreaming(ResolverServiceGrpc.getStreamResolveTimestampMethod(), streams::begin)
-        .service();
+        .build();
   }
 
   @Override

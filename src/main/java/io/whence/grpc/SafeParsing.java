@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SafeParsing {
   /** A request of at most this size cannot exceed the limit on nested messages. */
-  private static final int SMALL_BYTES = 1 << 16;
+  private static final int SMALL_REQUEST_BYTES = 1 << 16;
 
   private SafeParsing() {}
 
   public static ServerServiceDefinition of(ServerServiceDefinition service) {
     List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
-    service.getMethods().forEach(method -> methods.add(safe(method)));
+    service.getMethods().forEach(method -> methods.add(withSafeParsing(method)));
     ServiceDescriptor.Builder descriptor =
         ServiceDescriptor.newBuilder(service.getServiceDescriptor().getName())
             .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
@@ -46,7 +46,7 @@ public final class SafeParsing {
     return builder.build();
   }
 
-  private static <Q, R> ServerMethodDefinition<Parsed<Q>, R> safe(
+  private static <Q, R> ServerMethodDefinition<Parsed<Q>, R> withSafeParsing(
       ServerMethodDefinition<Q, R> method) {
     MethodDescriptor<Q, R> original = method.getMethodDescriptor();
     MethodDescriptor<Parsed<Q>, R> descriptor =
@@ -77,7 +77,7 @@ public final class SafeParsing {
       return failed(ErrorReason.INVALID_ARGUMENT, "the request is not a valid protobuf message");
     }
 
-    static <Q> Parsed<Q> tooMany() {
+    static <Q> Parsed<Q> tooManyNestedMessages() {
       return failed(
           ErrorReason.LIMIT_EXCEEDED,
           "the request has more than " + MessageCount.LIMIT + " nested messages; split it");
@@ -99,7 +99,8 @@ public final class SafeParsing {
     public Parsed<Q> parse(InputStream stream) {
       try {
         // A compressed stream has no known length.
-        boolean isSmall = stream instanceof KnownLength && stream.available() <= SMALL_BYTES;
+        boolean isSmall =
+            stream instanceof KnownLength && stream.available() <= SMALL_REQUEST_BYTES;
         return isSmall ? parseMessage(stream) : parseWithinLimit(stream.readAllBytes());
       } catch (StatusRuntimeException e) {
         return Parsed.failed(e); // The decompressed request exceeds the size limit.
@@ -111,7 +112,7 @@ public final class SafeParsing {
     private Parsed<Q> parseWithinLimit(byte[] bytes) throws IOException {
       Descriptor type = type();
       return type != null && MessageCount.exceedsLimit(type, bytes)
-          ? Parsed.tooMany()
+          ? Parsed.tooManyNestedMessages()
           : parseMessage(new ByteArrayInputStream(bytes));
     }
 

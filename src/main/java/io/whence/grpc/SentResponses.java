@@ -8,18 +8,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the responses that a stream's client has not read yet. gRPC does not report when a response is read; it only reports through {@code isReady} whether the stream can accept more data. While the stream is not ready, the responses sent so far count against the connection's quota of unread bytes, and a stall timer runs to detect a client that has stopped reading. Only {@link #closed} may be called outside the stream's event loop.
+ * Tracks the responses that a stream's client has not read yet. gRPC does not report when a
+ * response is read; it only reports through {@code isReady} whether the stream can accept more
+ * data. While the stream is not ready, the responses sent so far count against the connection's
+ * quota of unread bytes, and a stall timer runs to detect a client that has stopped reading. Only
+ * {@link #closed} may be called outside the stream's event loop.
  */
 final class SentResponses {
   private final ServerCallStreamObserver<?> client;
-  private final UnreadResponses unread;
+  private final UnreadResponses unreadQuota;
   private final EventLoop loop;
   private final Duration stallTimeout;
   private final Runnable onStall;
 
   private final AtomicLong unreadBytes = new AtomicLong();
   private volatile boolean closed;
-  private long newBytes;
+  private long unchargedBytes;
   private @Nullable Runnable cancelTimer;
 
   /**
@@ -33,7 +37,7 @@ final class SentResponses {
       Duration stallTimeout,
       Runnable onStall) {
     this.client = client;
-    this.unread = unreadQuota;
+    this.unreadQuota = unreadQuota;
     this.loop = loop;
     this.stallTimeout = stallTimeout;
     this.onStall = onStall;
@@ -43,19 +47,19 @@ final class SentResponses {
    * Records that a response was sent. The caller must then call {@link #clientHasCaughtUp} or
    * {@link #end}.
    */
-  void sent(int bytes) {
-    newBytes += bytes;
+  void recordSent(int bytes) {
+    unchargedBytes += bytes;
   }
 
   /** Returns whether the client has read enough for more responses to be sent. */
   boolean clientHasCaughtUp() {
     if (client.isReady()) {
-      newBytes = 0;
+      unchargedBytes = 0;
       releaseQuota();
       stopTimer();
       return true;
     }
-    if (newBytes > 0) {
+    if (unchargedBytes > 0) {
       chargeQuota();
       startTimer();
     }
@@ -63,7 +67,8 @@ final class SentResponses {
   }
 
   /**
-   * Starts the stall timer, unless it is already running. The timer is cancelled when the client reads its responses.
+   * Starts the stall timer, unless it is already running. The timer is cancelled when the client
+   * reads its responses.
    */
   void startTimer() {
     if (cancelTimer == null) {
@@ -95,9 +100,9 @@ final class SentResponses {
   }
 
   private void chargeQuota() {
-    unreadBytes.addAndGet(newBytes);
-    unread.add(newBytes);
-    newBytes = 0;
+    unreadBytes.addAndGet(unchargedBytes);
+    unreadQuota.add(unchargedBytes);
+    unchargedBytes = 0;
     if (closed) {
       releaseQuota();
     }
@@ -105,7 +110,7 @@ final class SentResponses {
 
   private void releaseQuota() {
     if (unreadBytes.get() > 0) {
-      unread.add(-unreadBytes.getAndSet(0));
+      unreadQuota.add(-unreadBytes.getAndSet(0));
     }
   }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerStreamCall<R> implements Flow.Subscriber<R> {
   private final ServerCallStreamObserver<R> call;
-  private final AtomicBoolean requested = new AtomicBoolean();
+  private final AtomicBoolean responseRequested = new AtomicBoolean();
   private volatile Flow.@Nullable Subscription subscription;
 
   private ServerStreamCall(ServerCallStreamObserver<R> call) {
@@ -42,7 +42,7 @@ final class ServerStreamCall<R> implements Flow.Subscriber<R> {
   }
 
   private void requestIfReady() {
-    if (call.isReady() && requested.compareAndSet(false, true)) {
+    if (call.isReady() && responseRequested.compareAndSet(false, true)) {
       Objects.requireNonNull(subscription).request(1);
     }
   }
@@ -50,7 +50,7 @@ final class ServerStreamCall<R> implements Flow.Subscriber<R> {
   @Override
   public void onNext(R message) {
     call.onNext(message);
-    requested.set(false);
+    responseRequested.set(false);
     requestIfReady();
   }
 

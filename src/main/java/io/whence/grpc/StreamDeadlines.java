@@ -17,12 +17,13 @@ import java.util.function.Supplier;
  * Closes a streaming call with DEADLINE_EXCEEDED just before its deadline. Otherwise gRPC sends
  * RST_STREAM, which proxies report as their own error.
  *
- * <p>This interceptor also prevents every call, including a unary call, from sending after its deadline, because
- * HAProxy closes the whole connection when a frame follows RST_STREAM. Immutable.
+ * <p>This interceptor also prevents every call, including a unary call, from sending after its
+ * deadline, because HAProxy closes the whole connection when a frame follows RST_STREAM. Immutable.
  */
 public final class StreamDeadlines implements ServerInterceptor {
   /**
-   * The upper limit on the lead time, which is how long before its deadline a stream is closed. The lead time allows for a GC pause before the status is written.
+   * The upper limit on the lead time, which is how long before its deadline a stream is closed. The
+   * lead time allows for a GC pause before the status is written.
    */
   private static final long MAX_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -30,7 +31,8 @@ public final class StreamDeadlines implements ServerInterceptor {
   private static final int LEAD_DIVISOR = 10;
 
   /**
-   * The lower limit on the lead time. For very short deadlines, the lead time is half of the remaining time instead.
+   * The lower limit on the lead time. For very short deadlines, the lead time is half of the
+   * remaining time instead.
    */
   private static final long MIN_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -57,7 +59,7 @@ public final class StreamDeadlines implements ServerInterceptor {
             .get()
             .schedule(
                 () -> closableCall.closeWithError(CallErrors.deadlineExceeded()),
-                untilShortlyBefore(deadline));
+                delayUntilClose(deadline));
     return new SimpleForwardingServerCallListener<>(next.startCall(closableCall, headers)) {
       @Override
       public void onCancel() {
@@ -77,7 +79,7 @@ public final class StreamDeadlines implements ServerInterceptor {
     };
   }
 
-  private static Duration untilShortlyBefore(Deadline deadline) {
+  private static Duration delayUntilClose(Deadline deadline) {
     long remaining = deadline.timeRemaining(TimeUnit.NANOSECONDS);
     long leadNanos = Math.max(remaining / LEAD_DIVISOR, Math.min(MIN_LEAD_NANOS, remaining / 2));
     return Duration.ofNanos(remaining - Math.min(MAX_LEAD_NANOS, leadNanos));

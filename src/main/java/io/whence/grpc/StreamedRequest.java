@@ -12,15 +12,15 @@ import io.whence.v1.StreamResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampResponse;
 
 /**
- * A StreamResolveTimestamp request that has been received but not started. Its ticket records whether the dispatcher admitted or rejected it. If the request is
- * rejected, only its tag (the client's correlation ID) is kept in memory. Used by one thread at a
- * time.
+ * A StreamResolveTimestamp request that has been received but not started. Its ticket records
+ * whether the dispatcher admitted or rejected it. If the request is rejected, only its tag (the
+ * client's correlation ID) is kept in memory. Used by one thread at a time.
  */
 final class StreamedRequest {
   private final Dispatcher.Ticket<StreamResolveTimestampRequest, EncodedMessage> ticket;
   private final RequestMemoryQuota memoryQuota;
   private StreamResolveTimestampRequest message;
-  private long heldBytes;
+  private long reservedBytes;
 
   StreamedRequest(
       StreamResolveTimestampRequest message,
@@ -32,32 +32,35 @@ final class StreamedRequest {
   }
 
   /**
-   * Counts the request against the connection's memory quota while it is queued. Calling this method again does not reserve the memory twice.
+   * Counts the request against the connection's memory quota while it is queued. Calling this
+   * method again does not reserve the memory twice.
    */
   void reserveMemory() {
-    if (heldBytes == 0 && !ticket.isRejected()) {
+    if (reservedBytes == 0 && !ticket.isRejected()) {
       long bytes = RequestBytes.of(message.getRequest());
-      memoryQuota.enter(bytes).ifPresentOrElse(ticket::reject, () -> heldBytes = bytes);
+      memoryQuota.tryReserve(bytes).ifPresentOrElse(ticket::reject, () -> reservedBytes = bytes);
     }
     if (ticket.isRejected()) {
       message = StreamResolveTimestampRequest.newBuilder().setTag(message.getTag()).build();
     }
   }
 
-  /** Runs the request. A failure is returned as an error response, so that the stream stays open. */
+  /**
+   * Runs the request. A failure is returned as an error response, so that the stream stays open.
+   */
   Uni<EncodedMessage> run(RequestContext context) {
-    if (heldBytes > 0) {
-      memoryQuota.leave(heldBytes);
+    if (reservedBytes > 0) {
+      memoryQuota.release(reservedBytes);
     }
-    return ticket.run(message, context).onFailure().recoverWithItem(this::errorMessage);
+    return ticket.run(message, context).onFailure().recoverWithItem(this::errorResponse);
   }
 
   void discard() {
-    memoryQuota.leave(heldBytes);
+    memoryQuota.release(reservedBytes);
     ticket.release();
   }
 
-  private EncodedMessage errorMessage(Throwable failure) {
+  private EncodedMessage errorResponse(Throwable failure) {
     return EncodedMessage.of(
         StreamResolveTimestampResponse.newBuilder()
             .setTag(message.getTag())

@@ -17,10 +17,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Handles one bidirectional streaming StreamResolveTimestamp call. Requests run sequentially, in order. While the client has unread
- * responses, the server neither starts nor reads further requests, so the stream buffers at most a
- * few requests and one response. Each request counts against the limit on in-flight calls as soon
- * as it arrives.
+ * Handles one bidirectional streaming StreamResolveTimestamp call. Requests run sequentially, in
+ * order. While the client has unread responses, the server neither starts nor reads further
+ * requests, so the stream buffers at most a few requests and one response. Each request counts
+ * against the limit on in-flight calls as soon as it arrives.
  *
  * <p>gRPC callbacks only record events, which the call's event loop then processes. Only lookups
  * that need I/O run on a worker thread. Thread-safe.
@@ -31,7 +31,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
    * The maximum number of buffered requests, including the running one. gRPC flow control delays
    * further requests.
    */
-  private static final int WINDOW = 2;
+  private static final int MAX_BUFFERED_REQUESTS = 2;
 
   private final TimestampStreams streams;
   private final Dispatcher dispatcher;
@@ -39,19 +39,19 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   private final EventLoop loop;
   private final RequestContext context = GrpcContexts.current();
   private final Caller caller = context.caller();
-  private final SentResponses sent;
+  private final SentResponses sentResponses;
 
-  private final Queue<StreamedRequest> inbox = new ConcurrentLinkedQueue<>();
+  private final Queue<StreamedRequest> queuedRequests = new ConcurrentLinkedQueue<>();
   private volatile boolean halfClosed;
   private volatile boolean cancelled;
   private volatile boolean draining;
 
   // Confined to the event loop.
   private boolean processing;
-  private boolean yielded;
+  private boolean rescheduled;
   private boolean requestRunning;
   private boolean ended;
-  private int toRequest;
+  private int pendingDemand;
   private Runnable stopAccessChecks = () -> {};
 
   TimestampStream(TimestampStreams streams, ServerCallStreamObserver<EncodedMessage> client) {
@@ -59,8 +59,8 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     this.client = client;
     dispatcher = streams.dispatcher();
     loop = dispatcher.threads().currentLoop().get();
-    UnreadResponses unread = caller.connection().unread();
-    sent = new SentResponses(client, unread, loop, streams.stall(), this::onStall);
+    UnreadResponses unread = caller.connection().unreadResponses();
+    sentResponses = new SentResponses(client, unread, loop, streams.stallTimeout(), this::onStall);
   }
 
   /**
@@ -69,8 +69,8 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
    */
   void begin() {
     client.setOnCancelHandler(this::cancel);
-    client.setOnCloseHandler(sent::closed);
-    client.setOnReadyHandler(this::wake);
+    client.setOnCloseHandler(sentResponses::closed);
+    client.setOnReadyHandler(this::triggerProcessing);
     client.disableAutoRequest();
     Optional<WhenceException> rejection = dispatcher.openStream(streams.operation(), caller);
     if (rejection.isPresent()) {
@@ -78,7 +78,10 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     } else {
       stopAccessChecks =
           dispatcher.superviseStream(
-              streams.operation(), caller, () -> client.request(WINDOW), this::onAccessDenied);
+              streams.operation(),
+              caller,
+              () -> client.request(MAX_BUFFERED_REQUESTS),
+              this::onAccessDenied);
     }
   }
 
@@ -90,18 +93,18 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
 
   @Override
   public void onNext(StreamResolveTimestampRequest message) {
-    inbox.add(
+    queuedRequests.add(
         new StreamedRequest(
             message,
             dispatcher.admit(streams.operation(), caller),
             caller.connection().requestMemory()));
-    wake();
+    triggerProcessing();
   }
 
   @Override
   public void onCompleted() {
     halfClosed = true;
-    wake();
+    triggerProcessing();
   }
 
   @Override
@@ -111,22 +114,22 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
 
   private void cancel() {
     cancelled = true;
-    sent.closed();
-    wake();
+    sentResponses.closed();
+    triggerProcessing();
   }
 
   /** Closes the stream for shutdown, once the running request has completed. */
   void drain() {
     draining = true;
-    wake();
+    triggerProcessing();
   }
 
-  private void wake() {
+  private void triggerProcessing() {
     loop.runOrExecute(this::process);
   }
 
   private void process() {
-    if (processing || yielded) {
+    if (processing || rescheduled) {
       return; // The running or scheduled process() call handles the event.
     }
     processing = true;
@@ -134,7 +137,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
       TimeSlice slice = new TimeSlice(dispatcher.threads().nanoClock());
       boolean canContinue = true;
       while (canContinue && !ended && !requestRunning) {
-        canContinue = step(slice);
+        canContinue = processNextEvent(slice);
       }
     } finally {
       processing = false;
@@ -143,20 +146,20 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     if (ended || cancelled) {
       dropRequests();
     }
-    inbox.forEach(StreamedRequest::reserveMemory);
+    queuedRequests.forEach(StreamedRequest::reserveMemory);
   }
 
   /** Signals gRPC to deliver more requests, once the client has read the pending responses. */
   private void requestMore() {
-    if (toRequest > 0 && !ended && sent.clientHasCaughtUp()) {
-      int count = toRequest;
-      toRequest = 0;
+    if (pendingDemand > 0 && !ended && sentResponses.clientHasCaughtUp()) {
+      int count = pendingDemand;
+      pendingDemand = 0;
       client.request(count);
     }
   }
 
   private void dropRequests() {
-    for (StreamedRequest next = inbox.poll(); next != null; next = inbox.poll()) {
+    for (StreamedRequest next = queuedRequests.poll(); next != null; next = queuedRequests.poll()) {
       next.discard();
     }
   }
@@ -165,27 +168,27 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
    * Starts the next request or ends the stream. Returns whether this method can be called again
    * immediately.
    */
-  private boolean step(TimeSlice slice) {
+  private boolean processNextEvent(TimeSlice slice) {
     boolean inputComplete = halfClosed;
     if (cancelled) {
       end();
-    } else if (inbox.isEmpty() && inputComplete) {
+    } else if (queuedRequests.isEmpty() && inputComplete) {
       end();
       client.onCompleted();
     } else if (draining) {
       fail(
           WhenceException.of(
               ErrorReason.DRAINING, "the server is shutting down; use another instance"));
-    } else if (inbox.isEmpty()) {
+    } else if (queuedRequests.isEmpty()) {
       return false;
-    } else if (!sent.clientHasCaughtUp()) {
-      sent.startTimer();
+    } else if (!sentResponses.clientHasCaughtUp()) {
+      sentResponses.startTimer();
       return false;
-    } else if (slice.isOver()) {
-      yieldLoop();
+    } else if (slice.hasElapsed()) {
+      yieldEventLoop();
       return false;
     } else {
-      startRequest(inbox.remove());
+      startRequest(queuedRequests.remove());
     }
     return true;
   }
@@ -193,7 +196,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   private void startRequest(StreamedRequest request) {
     requestRunning = true;
     request
-        .run(context.within(dispatcher.limits().defaultDeadline()))
+        .run(context.withTimeout(dispatcher.limits().defaultDeadline()))
         .emitOn(loop::runOrExecute)
         .subscribe()
         .with(this::send);
@@ -203,29 +206,29 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   private void send(EncodedMessage message) {
     requestRunning = false;
     if (cancelled || ended) {
-      dispatcher.abandoned(streams.operation());
+      dispatcher.recordUndeliveredResponse(streams.operation());
     } else {
       client.onNext(message);
-      sent.sent(message.length());
-      toRequest++;
+      sentResponses.recordSent(message.length());
+      pendingDemand++;
     }
     message.close();
     process();
   }
 
   /** Reschedules this stream after the loop's other tasks. */
-  private void yieldLoop() {
-    yielded = true;
+  private void yieldEventLoop() {
+    rescheduled = true;
     loop.execute(
         () -> {
-          yielded = false;
+          rescheduled = false;
           process();
         });
   }
 
   private void onStall() {
     if (!ended && !requestRunning) {
-      dispatcher.abandoned(streams.operation());
+      dispatcher.recordUndeliveredResponse(streams.operation());
       fail(streams.stallError());
     }
   }
@@ -239,7 +242,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     ended = true;
     stopAccessChecks.run();
     dropRequests();
-    sent.end();
+    sentResponses.end();
     dispatcher.closeStream(caller);
     streams.remove(this);
   }

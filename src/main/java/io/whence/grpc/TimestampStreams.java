@@ -16,14 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TimestampStreams {
   private final Dispatcher dispatcher;
   private final Operation<StreamResolveTimestampRequest, EncodedMessage> operation;
-  private final Duration stall;
+  private final Duration stallTimeout;
 
-  private final Set<TimestampStream> open = ConcurrentHashMap.newKeySet();
+  private final Set<TimestampStream> openStreams = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
   /**
-   * Creates an empty registry. {@code stallTimeout} is how long a client may leave responses unread before
-   * its stream fails.
+   * Creates an empty registry. {@code stallTimeout} is how long a client may leave responses unread
+   * before its stream fails.
    */
   public TimestampStreams(
       Dispatcher dispatcher,
@@ -34,14 +34,14 @@ public final class TimestampStreams {
     }
     this.dispatcher = dispatcher;
     this.operation = operation;
-    this.stall = stallTimeout;
+    this.stallTimeout = stallTimeout;
   }
 
   /** Opens a stream. Must be called on the event loop, from the gRPC service method. */
   StreamObserver<StreamResolveTimestampRequest> begin(StreamObserver<EncodedMessage> observer) {
     TimestampStream stream =
         new TimestampStream(this, (ServerCallStreamObserver<EncodedMessage>) observer);
-    open.add(stream);
+    openStreams.add(stream);
     stream.begin();
     if (draining) {
       stream.drain();
@@ -52,15 +52,15 @@ public final class TimestampStreams {
   /** Closes each stream once its running request has completed, and rejects new streams. */
   public void drain() {
     draining = true;
-    open.forEach(TimestampStream::drain);
+    openStreams.forEach(TimestampStream::drain);
   }
 
   public int openCount() {
-    return open.size();
+    return openStreams.size();
   }
 
   void remove(TimestampStream stream) {
-    open.remove(stream);
+    openStreams.remove(stream);
   }
 
   Operation<StreamResolveTimestampRequest, EncodedMessage> operation() {
@@ -75,10 +75,12 @@ public final class TimestampStreams {
   WhenceException stallError() {
     return WhenceException.of(
         ErrorReason.OVERLOADED,
-        "responses were not read for " + stall.toSeconds() + " s; read responses while sending requests");
+        "responses were not read for "
+            + stallTimeout.toSeconds()
+            + " s; read responses while sending requests");
   }
 
-  Duration stall() {
-    return stall;
+  Duration stallTimeout() {
+    return stallTimeout;
   }
 }

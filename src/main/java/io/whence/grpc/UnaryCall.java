@@ -12,20 +12,20 @@ import io.whence.service.encoding.EncodedMessage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Dispatches a unary gRPC call. The size of the response counts against the connection's quota of unread bytes until the client has received the response.
- * Thread-safe.
+ * Dispatches a unary gRPC call. The size of the response counts against the connection's quota of
+ * unread bytes until the client has received the response. Thread-safe.
  */
 final class UnaryCall<R> {
   private final ServerCallStreamObserver<R> call;
-  private final UnreadResponses unread;
+  private final UnreadResponses unreadQuota;
   private final AtomicLong unreadBytes = new AtomicLong();
 
   private UnaryCall(ServerCallStreamObserver<R> call, UnreadResponses unreadQuota) {
     this.call = call;
-    this.unread = unreadQuota;
+    this.unreadQuota = unreadQuota;
     // Without a cancel handler, responding to a cancelled call throws.
-    call.setOnCancelHandler(this::closed);
-    call.setOnCloseHandler(this::closed);
+    call.setOnCancelHandler(this::releaseQuota);
+    call.setOnCloseHandler(this::releaseQuota);
   }
 
   /** Starts the call. Must be called from the gRPC service method. */
@@ -34,14 +34,15 @@ final class UnaryCall<R> {
     RequestContext context = GrpcContexts.current();
     UnaryCall<R> unary =
         new UnaryCall<>(
-            (ServerCallStreamObserver<R>) observer, context.caller().connection().unread());
+            (ServerCallStreamObserver<R>) observer,
+            context.caller().connection().unreadResponses());
     dispatcher
         .call(operation, request, context)
         .subscribe()
         .with(
             response -> {
               if (unary.call.isCancelled()) {
-                dispatcher.abandoned(operation);
+                dispatcher.recordUndeliveredResponse(operation);
               } else {
                 unary.send(response);
               }
@@ -58,15 +59,15 @@ final class UnaryCall<R> {
             ? encoded.length()
             : response instanceof MessageLite message ? message.getSerializedSize() : 0;
     unreadBytes.set(bytes);
-    unread.add(bytes);
+    unreadQuota.add(bytes);
     call.onNext(response);
     call.onCompleted();
     if (call.isCancelled()) {
-      closed(); // The cancel handler may have run before the bytes were counted.
+      releaseQuota(); // The cancel handler may have run before the bytes were counted.
     }
   }
 
-  private void closed() {
-    unread.add(-unreadBytes.getAndSet(0));
+  private void releaseQuota() {
+    unreadQuota.add(-unreadBytes.getAndSet(0));
   }
 }

@@ -50,7 +50,7 @@ public final class WarmUpServer implements AutoCloseable {
 
   private final String secret = UUID.randomUUID().toString();
   private final Server server;
-  private final Supplier<ManagedChannel> channels;
+  private final Supplier<ManagedChannel> channelFactory;
   private @Nullable ManagedChannel channel;
 
   public WarmUpServer(
@@ -72,7 +72,7 @@ public final class WarmUpServer implements AutoCloseable {
     Metadata headers = new Metadata();
     headers.put(SECRET, secret);
     SocketAddress address = server.getListenSockets().get(0);
-    channels =
+    channelFactory =
         () ->
             channelBuilderFactory
                 .apply(address)
@@ -93,7 +93,9 @@ public final class WarmUpServer implements AutoCloseable {
   }
 
   /**
-   * Sends one warm-up lookup. Depending on {@code callNumber}, the requested timestamp is near the oldest or the newest record, because recent and old records use different index code. The response is not decoded, because a production server never runs the decoding code.
+   * Sends one warm-up lookup. Depending on {@code callNumber}, the requested timestamp is near the
+   * oldest or the newest record, because recent and old records use different index code. The
+   * response is not decoded, because a production server never runs the decoding code.
    */
   public void resolve(
       String source,
@@ -104,7 +106,9 @@ public final class WarmUpServer implements AutoCloseable {
       int callNumber) {
     long distanceMs = 1L << callNumber % 17;
     long timeMs =
-        callNumber % 11 < 5 ? newestMs + 2 - distanceMs : Math.min(oldestMs - 2 + distanceMs, newestMs);
+        callNumber % 11 < 5
+            ? newestMs + 2 - distanceMs
+            : Math.min(oldestMs - 2 + distanceMs, newestMs);
     ResolveTimestampRequest request = request(source, topic, partitions, timeMs, callNumber);
     var method = ResolverServiceGrpc.getResolveTimestampMethod();
     var methodWithoutDecoding =
@@ -113,16 +117,19 @@ public final class WarmUpServer implements AutoCloseable {
             .build();
     if (channel == null || callNumber % CALLS_PER_CONNECTION == 0) {
       disconnect();
-      channel = channels.get();
+      channel = channelFactory.get();
     }
     ClientCalls.blockingUnaryCall(
-        channel, methodWithoutDecoding, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
+        channel,
+        methodWithoutDecoding,
+        CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
+        request);
   }
 
   /**
-   * Builds a request whose source, position, size and format vary with {@code callNumber}, because the
-   * JIT deoptimizes code that takes a branch it has not profiled. Most requests are small, so that
-   * more of them fit into the warm-up time.
+   * Builds a request whose source, position, size and format vary with {@code callNumber}, because
+   * the JIT deoptimizes code that takes a branch it has not profiled. Most requests are small, so
+   * that more of them fit into the warm-up time.
    */
   private static ResolveTimestampRequest request(
       String source, String topic, List<Integer> partitions, long timeMs, int callNumber) {

@@ -10,7 +10,10 @@ import io.whence.service.access.AccessControl;
 import java.util.List;
 
 /**
- * Prevents other websites from calling the API through a visitor's browser, which may have access to an internal network or hold a client certificate. Checking the Host header blocks DNS rebinding. IP addresses are always accepted as the host, because DNS rebinding requires a host name. Checking the Origin header blocks cross-site requests. Immutable.
+ * Prevents other websites from calling the API through a visitor's browser, which may have access
+ * to an internal network or hold a client certificate. Checking the Host header blocks DNS
+ * rebinding. IP addresses are always accepted as the host, because DNS rebinding requires a host
+ * name. Checking the Origin header blocks cross-site requests. Immutable.
  */
 record BrowserGuard(List<String> allowedHosts, AccessControl access) {
   private static final String POLICY =
@@ -50,7 +53,10 @@ record BrowserGuard(List<String> allowedHosts, AccessControl access) {
         || allowedHosts.stream().map(String::strip).anyMatch(host::equalsIgnoreCase);
   }
 
-  /** Returns whether every Origin header matches the requested host and port. A plaintext request may have an HTTPS origin, because a proxy may have terminated TLS. */
+  /**
+   * Returns whether every Origin header matches the requested host and port. A plaintext request
+   * may have an HTTPS origin, because a proxy may have terminated TLS.
+   */
   private static boolean isSameOrigin(HttpServerRequest request, HostAndPort authority) {
     String hostAndPort = authority.host() + (authority.port() < 0 ? "" : ":" + authority.port());
     return request.headers().getAll("Origin").stream()

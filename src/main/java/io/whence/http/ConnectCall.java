@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Runs one RPC of the Connect protocol (gRPC-style calls as JSON over HTTP) and writes its response. Confined to the request's event loop, except for JSON
- * conversion, which runs on worker threads.
+ * Runs one RPC of the Connect protocol (gRPC-style calls as JSON over HTTP) and writes its
+ * response. Confined to the request's event loop, except for JSON conversion, which runs on worker
+ * threads.
  */
 final class ConnectCall {
   private static final Logger LOG = Logger.getLogger("io.whence");
@@ -66,20 +67,24 @@ final class ConnectCall {
     } else {
       request
           .chain(message -> dispatcher.call(procedure.unary(), message, context))
-          .chain(this::print)
+          .chain(this::toJson)
           .emitOn(loop)
           .subscribe()
           .with(this::succeed, this::fail);
     }
   }
 
-  /** Runs a server-streaming RPC. Each response message is requested only after the previous message has been written to the socket. */
+  /**
+   * Runs a server-streaming RPC. Each response message is requested only after the previous message
+   * has been written to the socket.
+   */
   private void stream(Message request) {
     response.setChunked(true);
     var subscription =
         dispatcher.stream(procedure.stream(), request, context)
             .onItem()
-            .transformToUniAndConcatenate(message -> print(message).emitOn(loop).chain(this::write))
+            .transformToUniAndConcatenate(
+                message -> toJson(message).emitOn(loop).chain(this::write))
             .onItem()
             .ignoreAsUni()
             .emitOn(loop)
@@ -95,7 +100,7 @@ final class ConnectCall {
   }
 
   private Uni<Message> parse(Buffer body) {
-    return onWorker(
+    return runOnWorker(
             () -> {
               context.check();
               return procedure.parse(body);
@@ -105,14 +110,16 @@ final class ConnectCall {
   }
 
   /**
-   * Converts a response to JSON on a worker. If the worker queue is full, the conversion runs on the current thread instead of failing. The RPC may already have changed state, so the client must receive its result.
+   * Converts a response to JSON on a worker. If the worker queue is full, the conversion runs on
+   * the current thread instead of failing. The RPC may already have changed state, so the client
+   * must receive its result.
    */
-  private Uni<Buffer> print(Object message) {
-    Supplier<Buffer> json = () -> procedure.print(message);
-    return onWorker(json).onFailure(RejectedExecutionException.class).recoverWithItem(json);
+  private Uni<Buffer> toJson(Object message) {
+    Supplier<Buffer> json = () -> procedure.serializeResponse(message);
+    return runOnWorker(json).onFailure(RejectedExecutionException.class).recoverWithItem(json);
   }
 
-  private <T> Uni<T> onWorker(Supplier<T> work) {
+  private <T> Uni<T> runOnWorker(Supplier<T> work) {
     Connection connection = context.caller().connection();
     return Uni.createFrom()
         .item(work)
@@ -124,15 +131,19 @@ final class ConnectCall {
     return isOpen()
         ? Uni.createFrom()
             .completionStage(
-                track(response.write(bytes), bytes.length()).otherwiseEmpty().toCompletionStage())
+                trackPendingWrite(response.write(bytes), bytes.length())
+                    .otherwiseEmpty()
+                    .toCompletionStage())
         : Uni.createFrom().voidItem();
   }
 
   /**
-   * Tracks a pending socket write. Until the write completes, its bytes count toward the connection's limit on responses that the client has not read. If the write takes longer than {@code stallTimeout}, the connection is closed.
+   * Tracks a pending socket write. Until the write completes, its bytes count toward the
+   * connection's limit on responses that the client has not read. If the write takes longer than
+   * {@code stallTimeout}, the connection is closed.
    */
-  private Future<Void> track(Future<Void> write, int bytes) {
-    UnreadResponses unread = context.caller().connection().unread();
+  private Future<Void> trackPendingWrite(Future<Void> write, int bytes) {
+    UnreadResponses unread = context.caller().connection().unreadResponses();
     unread.add(bytes);
     Runnable cancelTimer = loop.schedule(socket::close, stallTimeout);
     return write.onComplete(
@@ -145,9 +156,9 @@ final class ConnectCall {
   private void succeed(Buffer bytes) {
     if (isOpen()) {
       status = Status.Code.OK;
-      track(response.end(bytes), bytes.length());
+      trackPendingWrite(response.end(bytes), bytes.length());
     } else if (!procedure.isStream()) {
-      dispatcher.abandoned(procedure.unary());
+      dispatcher.recordUndeliveredResponse(procedure.unary());
     }
   }
 

@@ -12,7 +12,9 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Objects;
 
-/** Writes gRPC status codes and error details in the JSON error format of the Connect RPC protocol. */
+/**
+ * Writes gRPC status codes and error details in the JSON error format of the Connect RPC protocol.
+ */
 final class ConnectErrors {
   private ConnectErrors() {}
 

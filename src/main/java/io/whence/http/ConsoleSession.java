@@ -16,21 +16,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Serves the web console's sign-in settings and the caller's access rights. Thread-safe; never blocks.
+ * Serves the web console's sign-in settings and the caller's access rights. Thread-safe; never
+ * blocks.
  */
 record ConsoleSession(AccessControl access, HttpContexts contexts) {
   /**
    * Responds with the console's public OAuth client settings, or with JSON null if the access
    * policy defines no such client.
    */
-  void signIn(RoutingContext route) {
+  void sendSignInSettings(RoutingContext route) {
     send(route, access.consoleClient().map(client -> json(client).encode()).orElse("null"));
   }
 
   /**
-   * Responds with the caller's access rights. The response contains the principal name, and the permissions that the caller is denied on the topics and groups named in the query parameters.
+   * Responds with the caller's access rights. The response contains the principal name, and the
+   * permissions that the caller is denied on the topics and groups named in the query parameters.
    */
-  void rights(RoutingContext route) {
+  void sendAccessRights(RoutingContext route) {
     AccessRequest request =
         contexts
             .caller(route.request())

@@ -4,7 +4,10 @@ import io.vertx.core.buffer.Buffer;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 
-/** Encodes and decodes the envelopes that wrap each streamed message in the Connect RPC protocol. An envelope consists of one byte of flags, a big-endian 32-bit length and the payload. */
+/**
+ * Encodes and decodes the envelopes that wrap each streamed message in the Connect RPC protocol. An
+ * envelope consists of one byte of flags, a big-endian 32-bit length and the payload.
+ */
 final class Envelopes {
   private static final int HEADER_BYTES = 5;
   private static final byte MESSAGE = 0;

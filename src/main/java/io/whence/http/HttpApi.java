@@ -17,11 +17,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Defines the routes of the HTTP API, which uses the Connect RPC protocol, and of the web console. Thread-safe. */
+/**
+ * Defines the routes of the HTTP API, which uses the Connect RPC protocol, and of the web console.
+ * Thread-safe.
+ */
 public final class HttpApi {
   /** Receives the gRPC status code and the duration of each call. */
   public interface Listener {
-    void ended(String rpc, String status, long nanos);
+    void onCallEnded(String rpc, String status, long nanos);
   }
 
   private final Dispatcher dispatcher;
@@ -45,7 +48,10 @@ public final class HttpApi {
     this.bodies = new RequestBodies(maxBodyBytes, stallTimeout);
   }
 
-  /** Adds the API and console routes to the router. Other paths, such as the health and metrics endpoints, are not affected. */
+  /**
+   * Adds the API and console routes to the router. Other paths, such as the health and metrics
+   * endpoints, are not affected.
+   */
   public void mount(
       Router router,
       Operations operations,
@@ -65,8 +71,8 @@ public final class HttpApi {
         .handler(guard::check)
         .blockingHandler(new PastedTimes(clock)::handle, false);
     ConsoleSession session = new ConsoleSession(access, contexts);
-    router.get("/console/sign-in").handler(guard::check).handler(session::signIn);
-    router.get("/console/rights").handler(guard::check).handler(session::rights);
+    router.get("/console/sign-in").handler(guard::check).handler(session::sendSignInSettings);
+    router.get("/console/rights").handler(guard::check).handler(session::sendAccessRights);
     ConsoleFiles files = new ConsoleFiles();
     for (String path : List.of("/", "/console/:file", "/console/:library/:file")) {
       router
@@ -138,7 +144,8 @@ public final class HttpApi {
     unaryCalls.addAndGet(unaryCallIncrement);
     route.addEndHandler(
         ended -> {
-          listener.ended(procedure.name(), call.status().name(), System.nanoTime() - startNanos);
+          listener.onCallEnded(
+              procedure.name(), call.status().name(), System.nanoTime() - startNanos);
           if (unaryCalls.addAndGet(-unaryCallIncrement) == 0 && draining) {
             drained.countDown();
           }

@@ -20,13 +20,18 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Builds a {@link RequestContext} (caller, deadline and cancellation signal) from an HTTP request. Thread-safe. */
+/**
+ * Builds a {@link RequestContext} (caller, deadline and cancellation signal) from an HTTP request.
+ * Thread-safe.
+ */
 final class HttpContexts {
-  private final AtomicLong unreadBytes = new AtomicLong();
-  private final AtomicLong heldBytes = new AtomicLong();
+  private final AtomicLong unreadResponseBytes = new AtomicLong();
+  private final AtomicLong requestMemoryBytes = new AtomicLong();
 
   /**
-   * The quota usage of each HTTP connection. The keys are weak because this class is not notified when a connection closes: Vert.x allows only one close handler per connection, and Quarkus has already registered its own.
+   * The quota usage of each HTTP connection. The keys are weak because this class is not notified
+   * when a connection closes: Vert.x allows only one close handler per connection, and Quarkus has
+   * already registered its own.
    */
   private final Map<HttpConnection, Connection> connections =
       Collections.synchronizedMap(new WeakHashMap<>());
@@ -44,7 +49,7 @@ final class HttpContexts {
       throw WhenceException.of(
           ErrorReason.INVALID_ARGUMENT, "Connect-Timeout-Ms must have 1 to 10 digits");
     }
-    return context.within(Duration.ofMillis(Long.parseLong(timeout)));
+    return context.withTimeout(Duration.ofMillis(Long.parseLong(timeout)));
   }
 
   Caller caller(HttpServerRequest request) {
@@ -58,7 +63,8 @@ final class HttpContexts {
             : null;
     return new Caller(
         address,
-        connections.computeIfAbsent(socket, key -> new Connection(unreadBytes, heldBytes)),
+        connections.computeIfAbsent(
+            socket, key -> new Connection(unreadResponseBytes, requestMemoryBytes)),
         CallTrace.NONE,
         new Credentials(
             header(request, "authorization"),

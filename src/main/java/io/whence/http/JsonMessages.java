@@ -22,19 +22,23 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Converts protobuf messages to and from JSON. {@link JsonFormat} accepts malformed JSON and does not limit the size of the parsed tree, so each request is first validated with a streaming parser. Unknown fields are errors,
- * because ignoring a misspelled {@code dryRun} would turn a dry run into a real commit.
+ * Converts protobuf messages to and from JSON. {@link JsonFormat} accepts malformed JSON and does
+ * not limit the size of the parsed tree, so each request is first validated with a streaming
+ * parser. Unknown fields are errors, because ignoring a misspelled {@code dryRun} would turn a dry
+ * run into a real commit.
  */
 final class JsonMessages {
   private static final int MAX_DEPTH = 32;
   private static final int MAX_VALUES = 250_000;
 
   /**
-   * The maximum number of characters in a number. The limit is needed because parsing time grows quadratically with the length. It also applies to numbers in quotes, which protobuf JSON allows.
+   * The maximum number of characters in a number. The limit is needed because parsing time grows
+   * quadratically with the length. It also applies to numbers in quotes, which protobuf JSON
+   * allows.
    */
   private static final int MAX_NUMBER_LENGTH = 100;
 
-  private static final JsonFactory STRICT =
+  private static final JsonFactory STRICT_JSON_FACTORY =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -43,7 +47,7 @@ final class JsonMessages {
       JsonFormat.printer().alwaysPrintFieldsWithNoPresence().omittingInsignificantWhitespace();
 
   private final JsonParser parser;
-  private int values;
+  private int valueCount;
 
   private JsonMessages(JsonParser parser) {
     this.parser = parser;
@@ -59,7 +63,7 @@ final class JsonMessages {
 
   static Message parse(byte[] body, Message prototype) {
     String json = decode(body);
-    try (JsonParser parser = STRICT.createParser(json)) {
+    try (JsonParser parser = STRICT_JSON_FACTORY.createParser(json)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw invalid("expected a JSON object; send {} for an empty request");
       }
@@ -100,7 +104,7 @@ final class JsonMessages {
   }
 
   private void checkValue(FieldDescriptor field, int depth) throws IOException {
-    if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
+    if (depth > MAX_DEPTH || ++valueCount > MAX_VALUES) {
       throw WhenceException.of(
           ErrorReason.LIMIT_EXCEEDED,
           "a JSON request may have at most " + MAX_DEPTH + " levels and " + MAX_VALUES + " values");

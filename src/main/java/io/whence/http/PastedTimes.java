@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Handles the HTTP endpoint that converts a time that a user typed or pasted into the web console to epoch milliseconds. It accepts the same time formats as the CLI. The endpoint reads no topic data, so it requires no credentials. Immutable.
+ * Handles the HTTP endpoint that converts a time that a user typed or pasted into the web console
+ * to epoch milliseconds. It accepts the same time formats as the CLI. The endpoint reads no topic
+ * data, so it requires no credentials. Immutable.
  */
 record PastedTimes(InstantSource clock) {
   private static final int MAX_LENGTH = 200;
@@ -44,9 +46,9 @@ record PastedTimes(InstantSource clock) {
     ParsedTime time = parse(text, parser::parse);
     try {
       return new TimePoints(now.toEpochMilli(), false)
-          .epochMs(point(time), Rounding.UP, FieldPath.of("time"));
+          .epochMs(toTimePoint(time), Rounding.UP, FieldPath.of("time"));
     } catch (WhenceException e) {
-      throw WhenceException.of(ErrorReason.INVALID_TIME, withConsoleRemedy(e, time));
+      throw WhenceException.of(ErrorReason.INVALID_TIME, toConsoleErrorMessage(e, time));
     }
   }
 
@@ -54,7 +56,7 @@ record PastedTimes(InstantSource clock) {
    * Rewrites an API error for the console. The original message recommends request fields that a
    * console user cannot set.
    */
-  private static String withConsoleRemedy(WhenceException error, ParsedTime time) {
+  private static String toConsoleErrorMessage(WhenceException error, ParsedTime time) {
     String message = String.valueOf(error.getMessage()).replaceFirst("^time[\\w.]*: ", "");
     if (time instanceof ParsedTime.EpochMillis millis) {
       return message
@@ -72,12 +74,11 @@ record PastedTimes(InstantSource clock) {
           e.setting() == TimeFormatException.Setting.UNIT
               ? "; for epoch seconds, write @ before the number"
               : "";
-      throw WhenceException.of(
-          ErrorReason.INVALID_TIME, "'" + text + "' " + e.getMessage() + hint);
+      throw WhenceException.of(ErrorReason.INVALID_TIME, "'" + text + "' " + e.getMessage() + hint);
     }
   }
 
-  private static TimePoint point(ParsedTime time) {
+  private static TimePoint toTimePoint(ParsedTime time) {
     TimePoint.Builder point = TimePoint.newBuilder();
     if (time instanceof ParsedTime.EpochMillis millis) {
       point.setEpochMs(millis.value());

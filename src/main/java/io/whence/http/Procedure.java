@@ -19,7 +19,10 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 
-/** An RPC that is exposed over HTTP. Pairs the RPC's gRPC method descriptor with the {@link Operation} that implements it. Immutable. */
+/**
+ * An RPC that is exposed over HTTP. Pairs the RPC's gRPC method descriptor with the {@link
+ * Operation} that implements it. Immutable.
+ */
 record Procedure(MethodDescriptor<?, ?> method, Object operation) {
   /** The services that are exposed over HTTP. Internal services must never be listed here. */
   private static final List<ServiceDescriptor> PUBLIC_SERVICES =
@@ -81,7 +84,7 @@ record Procedure(MethodDescriptor<?, ?> method, Object operation) {
     return JsonMessages.parse(json.getBytes(), prototype(method.getRequestMarshaller()));
   }
 
-  Buffer print(Object response) {
+  Buffer serializeResponse(Object response) {
     Buffer json =
         Buffer.buffer(
             JsonMessages.print(

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Reads HTTP request bodies into memory. Limits the size of each body, the total size of all buffered bodies, and the time to receive a body. Thread-safe. */
+/**
+ * Reads HTTP request bodies into memory. Limits the size of each body, the total size of all
+ * buffered bodies, and the time to receive a body. Thread-safe.
+ */
 final class RequestBodies {
   /**
    * All buffered bodies together may use 1/32 of the heap. The share is small because a parsed

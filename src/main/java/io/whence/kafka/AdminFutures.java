@@ -9,7 +9,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 /** Helpers that wait for the result of an AdminClient call with a timeout. */
 public final class AdminFutures {
   /**
-   * How long to keep waiting after the deadline. This lets the AdminClient's own timeout expire first, because the AdminClient reports a more specific error.
+   * How long to keep waiting after the deadline. This lets the AdminClient's own timeout expire
+   * first, because the AdminClient reports a more specific error.
    */
   public static final int GRACE_MS = 250;
 

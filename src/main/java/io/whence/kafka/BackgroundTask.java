@@ -89,11 +89,11 @@ public final class BackgroundTask {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return hasEnded();
+    return hasTerminated();
   }
 
   /** Returns true if the thread has terminated or has not been started. */
-  public boolean hasEnded() {
+  public boolean hasTerminated() {
     return !thread.isAlive();
   }
 }

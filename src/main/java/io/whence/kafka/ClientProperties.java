@@ -26,7 +26,8 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 public final class ClientProperties {
   /**
    * Settings that Whence ignores, because they tune an application's own producer or consumer.
-   * Whence needs Kafka's default values for these settings in order to commit offsets in transactions, retry admin requests and consume without a group.
+   * Whence needs Kafka's default values for these settings in order to commit offsets in
+   * transactions, retry admin requests and consume without a group.
    */
   public static final Set<String> IGNORED =
       Set.of(
@@ -45,8 +46,11 @@ public final class ClientProperties {
           "retries",
           "transaction.two.phase.commit.enable");
 
-  /** The producer and consumer settings that Whence applies. It also applies all admin client settings. */
-  private static final Set<String> USED =
+  /**
+   * The producer and consumer settings that Whence applies. It also applies all admin client
+   * settings.
+   */
+  private static final Set<String> APPLIED_SETTINGS =
       Set.of(
           "check.crcs",
           "client.rack",
@@ -56,15 +60,18 @@ public final class ClientProperties {
           "transaction.timeout.ms");
 
   /**
-   * Matches librdkafka's username and password lines. The librdkafka file format has no escape sequences, so a
-   * backslash in these lines is part of the value.
+   * Matches librdkafka's username and password lines. The librdkafka file format has no escape
+   * sequences, so a backslash in these lines is part of the value.
    */
   private static final Pattern LIBRDKAFKA_LOGIN =
       Pattern.compile("(?m)^[ \\t]*sasl\\.(?:username|password)[ \\t]*=.*");
 
   private ClientProperties() {}
 
-  /** Reads a properties file of at most 1 MiB. The file may use a Unicode encoding or ISO 8859-1, which is the encoding that Kafka's tools expect. */
+  /**
+   * Reads a properties file of at most 1 MiB. The file may use a Unicode encoding or ISO 8859-1,
+   * which is the encoding that Kafka's tools expect.
+   */
   public static Map<String, String> read(Path file) throws IOException {
     Properties properties = new Properties();
     try (InputStream input = Files.newInputStream(file)) {
@@ -94,7 +101,7 @@ public final class ClientProperties {
   public static List<String> unknownKeys(Set<String> keys) {
     return keys.stream()
         .filter(key -> !isKnown(key))
-        .map(key -> isPrintable(key) ? key : "(malformed key)")
+        .map(key -> isSafeToLog(key) ? key : "(malformed key)")
         .sorted()
         .toList();
   }
@@ -108,14 +115,14 @@ public final class ClientProperties {
   }
 
   /** Returns whether a key looks like a setting name, and is therefore unlikely to be a secret. */
-  static boolean isPrintable(String key) {
+  static boolean isSafeToLog(String key) {
     return key.matches("[A-Za-z]{1,20}([._-][A-Za-z]{1,20}){1,9}");
   }
 
   private static boolean isUsed(String key) {
     return key.startsWith("config.providers")
         || AdminClientConfig.configNames().contains(key)
-        || USED.contains(key);
+        || APPLIED_SETTINGS.contains(key);
   }
 
   static boolean isKnown(String key) {

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Validates and normalizes the TLS and SASL settings of a Kafka client. Its warnings and advice never contain secrets. */
+/**
+ * Validates and normalizes the TLS and SASL settings of a Kafka client. Its warnings and advice
+ * never contain secrets.
+ */
 public final class ClientSecurity {
   private static final String MECHANISM = "sasl.mechanism";
   private static final Set<String> MECHANISMS =
@@ -45,12 +48,12 @@ public final class ClientSecurity {
 
   /** Returns {@code security.protocol} in upper case. */
   public static String protocol(Map<String, Object> settings) {
-    return text(settings, "security.protocol", "PLAINTEXT").toUpperCase(Locale.ROOT);
+    return stringSetting(settings, "security.protocol", "PLAINTEXT").toUpperCase(Locale.ROOT);
   }
 
   /**
-   * Returns advice on the settings missing from an incomplete SASL configuration. The advice is shown when
-   * a client fails to start.
+   * Returns advice on the settings missing from an incomplete SASL configuration. The advice is
+   * shown when a client fails to start.
    */
   public static Optional<String> loginAdvice(Map<String, Object> settings) {
     if (!protocol(settings).startsWith("SASL_")) {
@@ -63,31 +66,33 @@ public final class ClientSecurity {
     }
     String mechanism = mechanism(settings);
     if (settings.containsKey(JAAS)) {
-      return text(settings, JAAS, "").endsWith(";")
+      return stringSetting(settings, JAAS, "").endsWith(";")
           ? Optional.empty()
           : Optional.of(
               JAAS + " must end with ';', and a line that continues must end with a backslash");
     }
     String passwordOptions = " required username=\"USER\" password=\"PASSWORD\";";
     return switch (mechanism) {
-      case "PLAIN" -> jaas(LibrdkafkaSettings.PLAIN_MODULE + passwordOptions);
-      case "SCRAM-SHA-256", "SCRAM-SHA-512" -> jaas(LibrdkafkaSettings.SCRAM_MODULE + passwordOptions);
+      case "PLAIN" -> addJaasLineAdvice(LibrdkafkaSettings.PLAIN_MODULE + passwordOptions);
+      case "SCRAM-SHA-256", "SCRAM-SHA-512" ->
+          addJaasLineAdvice(LibrdkafkaSettings.SCRAM_MODULE + passwordOptions);
       case "GSSAPI" ->
-          jaas("com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true;");
+          addJaasLineAdvice(
+              "com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true;");
       case "OAUTHBEARER" -> {
         String oauthClassPrefix = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLogin";
-        yield jaas(
+        yield addJaasLineAdvice(
             oauthClassPrefix
                 + "Module required clientId=\"ID\" clientSecret=\"SECRET\"; and the line"
                 + " sasl.login.callback.handler.class="
                 + oauthClassPrefix
                 + "CallbackHandler");
       }
-      default -> jaas("LOGIN_MODULE required; with the login module of " + mechanism);
+      default -> addJaasLineAdvice("LOGIN_MODULE required; with the login module of " + mechanism);
     };
   }
 
-  private static Optional<String> jaas(String entry) {
+  private static Optional<String> addJaasLineAdvice(String entry) {
     return Optional.of("add the line " + JAAS + "=" + entry);
   }
 
@@ -105,7 +110,7 @@ public final class ClientSecurity {
       Map<String, Object> settings, String prefix, String protocols, Consumer<String> warnings) {
     List<String> keys =
         settings.keySet().stream()
-            .filter(key -> key.startsWith(prefix) && ClientProperties.isPrintable(key))
+            .filter(key -> key.startsWith(prefix) && ClientProperties.isSafeToLog(key))
             .sorted()
             .toList();
     if (!keys.isEmpty()) {
@@ -118,10 +123,11 @@ public final class ClientSecurity {
   }
 
   private static String mechanism(Map<String, Object> settings) {
-    return text(settings, MECHANISM, "GSSAPI");
+    return stringSetting(settings, MECHANISM, "GSSAPI");
   }
 
-  private static String text(Map<String, Object> settings, String key, String defaultValue) {
+  private static String stringSetting(
+      Map<String, Object> settings, String key, String defaultValue) {
     return String.valueOf(settings.getOrDefault(key, defaultValue)).strip();
   }
 }

@@ -21,7 +21,8 @@ public record Deadline(long endNanos) {
   }
 
   /**
-   * Returns the remaining milliseconds, but at least 1, because Kafka's clients treat a timeout of 0 as a special value, such as no timeout.
+   * Returns the remaining milliseconds, but at least 1, because Kafka's clients treat a timeout of
+   * 0 as a special value, such as no timeout.
    */
   public int remainingMs() {
     long remainingMs = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());

@@ -20,7 +20,7 @@ public final class GrouplessConsumer {
       int maxRecords,
       Duration timeout) {
     Map<String, Object> settings = new HashMap<>();
-    ClientTimeouts.put(settings, clientSettings, timeout);
+    ClientTimeouts.addDefaults(settings, clientSettings, timeout);
     settings.putAll(clientSettings);
     settings.remove(ConsumerConfig.GROUP_ID_CONFIG);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);

@@ -113,8 +113,8 @@ public enum KafkaErrors {
   }
 
   /**
-   * Returns the error reason for a failure, after removing any wrapper exceptions. For a {@link WhenceException}, returns
-   * the exception's reason.
+   * Returns the error reason for a failure, after removing any wrapper exceptions. For a {@link
+   * WhenceException}, returns the exception's reason.
    */
   public ErrorReason reason(Throwable failure) {
     Throwable cause = cause(failure);

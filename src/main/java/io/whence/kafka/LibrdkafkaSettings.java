@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Translates the security settings of librdkafka clients, such as kcat, into the equivalent Java client settings. If the Java setting is already present, it takes precedence. A key that cannot be translated is left in place, so that
- * it is reported as unknown.
+ * Translates the security settings of librdkafka clients, such as kcat, into the equivalent Java
+ * client settings. If the Java setting is already present, it takes precedence. A key that cannot
+ * be translated is left in place, so that it is reported as unknown.
  */
 record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warnings) {
   private static final String SECURITY = "org.apache.kafka.common.security.";
@@ -57,7 +58,7 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
               + " ssl.ca.location=FILE");
     }
     if (!hasAny("ssl.truststore.location", "ssl.truststore.certificates")) {
-      pem("ssl.ca", "CERTIFICATE-----")
+      removePemSetting("ssl.ca", "CERTIFICATE-----")
           .ifPresent(
               certificates -> {
                 settings.put("ssl.truststore.type", "PEM");
@@ -72,8 +73,8 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
   }
 
   private void translateClientCertificate() {
-    Optional<String> chain = pem("ssl.certificate", "CERTIFICATE-----");
-    Optional<String> key = pem("ssl.key", "PRIVATE KEY-----");
+    Optional<String> chain = removePemSetting("ssl.certificate", "CERTIFICATE-----");
+    Optional<String> key = removePemSetting("ssl.key", "PRIVATE KEY-----");
     if (chain.isEmpty() || key.isEmpty()) {
       return;
     }
@@ -89,9 +90,11 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
   }
 
   /**
-   * Removes the setting {@code PREFIX.pem} or {@code PREFIX.location}, and returns the PEM text. The first setting contains the text itself, and the second names a file, which must contain {@code marker}.
+   * Removes the setting {@code PREFIX.pem} or {@code PREFIX.location}, and returns the PEM text.
+   * The first setting contains the text itself, and the second names a file, which must contain
+   * {@code marker}.
    */
-  private Optional<String> pem(String prefix, String marker) {
+  private Optional<String> removePemSetting(String prefix, String marker) {
     if (settings.containsKey(prefix + ".pem")) {
       return Optional.of(removeSetting(prefix + ".pem"));
     }

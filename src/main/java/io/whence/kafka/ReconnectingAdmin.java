@@ -16,10 +16,13 @@ import org.apache.kafka.common.Metric;
  * Holds an admin client, and replaces it when its requests receive no response for a while.
  *
  * <p>Kafka's admin client can get stuck on a broker that accepts connections but never responds,
- * such as a paused process. The client disconnects after {@code request.timeout.ms}, but its Metadata call expires at about the same time. The next call then selects the same broker again, because a connection to that broker is already in progress (see {@code KafkaAdminClient} in Kafka 4.4.0). A new client avoids this problem, because it can bootstrap from any broker.
+ * such as a paused process. The client disconnects after {@code request.timeout.ms}, but its
+ * Metadata call expires at about the same time. The next call then selects the same broker again,
+ * because a connection to that broker is already in progress (see {@code KafkaAdminClient} in Kafka
+ * 4.4.0). A new client avoids this problem, because it can bootstrap from any broker.
  *
- * <p>A replaced client stays open for one more request timeout, so that its pending calls can complete. Thread-safe; clients are never
- * created or closed under the lock.
+ * <p>A replaced client stays open for one more request timeout, so that its pending calls can
+ * complete. Thread-safe; clients are never created or closed under the lock.
  */
 public final class ReconnectingAdmin implements AutoCloseable {
   private static final String RESPONSES_METRIC = "response-total";
@@ -42,7 +45,7 @@ public final class ReconnectingAdmin implements AutoCloseable {
   private double lastResponseCount;
   private long waitingSinceNanos;
   private boolean awaitingResponse;
-  private boolean renewing;
+  private boolean replacementInProgress;
   private boolean closed;
 
   private record Client(Admin admin, Metric responses) {
@@ -81,7 +84,9 @@ public final class ReconnectingAdmin implements AutoCloseable {
   }
 
   /**
-   * Creates a client, which connects on first use. The settings are read again for each replacement client, so that the replacement can bootstrap from broker addresses that were discovered in the meantime.
+   * Creates a client, which connects on first use. The settings are read again for each replacement
+   * client, so that the replacement can bootstrap from broker addresses that were discovered in the
+   * meantime.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
@@ -90,7 +95,7 @@ public final class ReconnectingAdmin implements AutoCloseable {
     try {
       return new ReconnectingAdmin(
           () -> Admin.create(settings.get()),
-          ClientTimeouts.attempt(requestTimeout),
+          ClientTimeouts.perBrokerTimeout(requestTimeout),
           requestTimeout,
           System::nanoTime);
     } catch (KafkaException e) {
@@ -103,7 +108,8 @@ public final class ReconnectingAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns the current client. Call this method only when about to send a request to a broker, because the call starts the timer that detects an unresponsive client.
+   * Returns the current client. Call this method only when about to send a request to a broker,
+   * because the call starts the timer that detects an unresponsive client.
    */
   public Admin client() {
     List<Admin> clientsToClose = new ArrayList<>();
@@ -114,12 +120,12 @@ public final class ReconnectingAdmin implements AutoCloseable {
           && now - replacedClients.peek().atNanos() > requestTimeoutNanos) {
         clientsToClose.add(replacedClients.remove().admin());
       }
-      shouldReplace = isUnresponsive(now) && !renewing && !closed;
-      renewing |= shouldReplace;
+      shouldReplace = isUnresponsive(now) && !replacementInProgress && !closed;
+      replacementInProgress |= shouldReplace;
     }
     clientsToClose.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
     if (shouldReplace) {
-      renew();
+      replaceClient();
     }
     synchronized (lock) {
       return current.admin();
@@ -136,14 +142,14 @@ public final class ReconnectingAdmin implements AutoCloseable {
     return now - waitingSinceNanos >= responseTimeoutNanos;
   }
 
-  private void renew() {
+  private void replaceClient() {
     try {
       install(Client.of(clientFactory.get()));
     } catch (KafkaException e) {
       // No broker hostname can currently be resolved. The next call tries again.
     } finally {
       synchronized (lock) {
-        renewing = false;
+        replacementInProgress = false;
       }
     }
   }

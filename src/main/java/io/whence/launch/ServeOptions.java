@@ -11,9 +11,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Translates the options of {@code whence serve} to settings. If a setting is given twice, the last value wins.
+ * Translates the options of {@code whence serve} to settings. If a setting is given twice, the last
+ * value wins.
  *
- * <p>A <i>source</i> is a named set of topics: a Kafka cluster, an <i>archive</i> (a broker's log directories, opened read-only), or the <i>embedded</i> source, whose logs this server stores itself.
+ * <p>A <i>source</i> is a named set of topics: a Kafka cluster, an <i>archive</i> (a broker's log
+ * directories, opened read-only), or the <i>embedded</i> source, whose logs this server stores
+ * itself.
  */
 @Command(
     name = "whence serve",

@@ -5,10 +5,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The offset ranges (<i>spans</i>) of a log's aborted transactions. Each span extends from a transaction's first record to its abort marker. Spans are only appended, in the order of their markers. Safe for one writer and many
- * concurrent readers. A reader of an older log snapshot may see transactions that were aborted
- * later. This is harmless, because the records of those transactions are at or above that snapshot's last stable
- * offset.
+ * The offset ranges (<i>spans</i>) of a log's aborted transactions. Each span extends from a
+ * transaction's first record to its abort marker. Spans are only appended, in the order of their
+ * markers. Safe for one writer and many concurrent readers. A reader of an older log snapshot may
+ * see transactions that were aborted later. This is harmless, because the records of those
+ * transactions are at or above that snapshot's last stable offset.
  */
 final class AbortedSpans {
   private static final int INITIAL_CAPACITY = 4;
@@ -16,17 +17,16 @@ final class AbortedSpans {
   private final ConcurrentHashMap<Long, ProducerSpans> byProducer = new ConcurrentHashMap<>();
 
   /**
-   * The spans of one producer's aborted transactions, in offset order.
-   * Array elements at {@code count} and above may belong to a newer instance that shares the
-   * arrays.
+   * The spans of one producer's aborted transactions, in offset order. Array elements at {@code
+   * count} and above may belong to a newer instance that shares the arrays.
    */
   @SuppressWarnings("ArrayRecordComponent")
-  private record ProducerSpans(long[] starts, long[] markers, int count) {
-    ProducerSpans plus(long startOffset, long markerOffset) {
-      boolean full = count == starts.length;
+  private record ProducerSpans(long[] startOffsets, long[] markerOffsets, int count) {
+    ProducerSpans withSpan(long startOffset, long markerOffset) {
+      boolean full = count == startOffsets.length;
       int capacity = Math.max(INITIAL_CAPACITY, 2 * count);
-      long[] newStartOffsets = full ? Arrays.copyOf(starts, capacity) : starts;
-      long[] newMarkerOffsets = full ? Arrays.copyOf(markers, capacity) : markers;
+      long[] newStartOffsets = full ? Arrays.copyOf(startOffsets, capacity) : startOffsets;
+      long[] newMarkerOffsets = full ? Arrays.copyOf(markerOffsets, capacity) : markerOffsets;
       newStartOffsets[count] = startOffset;
       newMarkerOffsets[count] = markerOffset;
       return new ProducerSpans(newStartOffsets, newMarkerOffsets, count + 1);
@@ -41,7 +41,7 @@ final class AbortedSpans {
       int high = count;
       while (low < high) {
         int middle = (low + high) >>> 1;
-        if (markers[middle] <= offset) {
+        if (markerOffsets[middle] <= offset) {
           low = middle + 1;
         } else {
           high = middle;
@@ -54,9 +54,9 @@ final class AbortedSpans {
      * Returns whether a transaction overlaps an offset range. Checking one candidate suffices,
      * because a producer's transactions never overlap each other.
      */
-    boolean intersects(long startOffset, long endOffset) {
+    boolean overlaps(long startOffset, long endOffset) {
       int first = firstEndingAfter(startOffset);
-      return first < count && starts[first] < endOffset;
+      return first < count && startOffsets[first] < endOffset;
     }
   }
 
@@ -64,7 +64,7 @@ final class AbortedSpans {
   void add(long producerId, long startOffset, long markerOffset) {
     ProducerSpans previous =
         byProducer.getOrDefault(producerId, new ProducerSpans(new long[0], new long[0], 0));
-    byProducer.put(producerId, previous.plus(startOffset, markerOffset));
+    byProducer.put(producerId, previous.withSpan(startOffset, markerOffset));
   }
 
   boolean isEmpty() {
@@ -72,9 +72,9 @@ final class AbortedSpans {
   }
 
   /** Returns whether an aborted transaction overlaps an offset range. */
-  boolean intersect(long startOffset, long endOffset) {
+  boolean overlaps(long startOffset, long endOffset) {
     for (ProducerSpans spans : byProducer.values()) {
-      if (spans.intersects(startOffset, endOffset)) {
+      if (spans.overlaps(startOffset, endOffset)) {
         return true;
       }
     }
@@ -82,14 +82,14 @@ final class AbortedSpans {
   }
 
   /** Returns a hash of the aborted transactions within an offset range. */
-  long fingerprint(long startOffset, long endOffset) {
+  long hashOfRange(long startOffset, long endOffset) {
     long sum = 0;
     for (Map.Entry<Long, ProducerSpans> entry : byProducer.entrySet()) {
       ProducerSpans spans = entry.getValue();
       int i = spans.firstEndingAfter(startOffset);
-      while (i < spans.count && spans.starts[i] < endOffset) {
-        long start = Math.max(startOffset, spans.starts[i]);
-        long end = Math.min(endOffset, spans.markers[i]);
+      while (i < spans.count && spans.startOffsets[i] < endOffset) {
+        long start = Math.max(startOffset, spans.startOffsets[i]);
+        long end = Math.min(endOffset, spans.markerOffsets[i]);
         sum += mix(mix(mix(entry.getKey()) + start) + end);
         i++;
       }
@@ -107,6 +107,6 @@ final class AbortedSpans {
   /** Returns whether a producer's batch belongs to an aborted transaction. */
   boolean contains(long producerId, long baseOffset) {
     ProducerSpans spans = byProducer.get(producerId);
-    return spans != null && spans.intersects(baseOffset, baseOffset + 1);
+    return spans != null && spans.overlaps(baseOffset, baseOffset + 1);
   }
 }

@@ -16,10 +16,10 @@ public final class AbortedTransactions {
   public static final AbortedTransactions NONE =
       new AbortedTransactions(new AbortedSpans(), Map.of(), OptionalLong.empty(), List.of());
 
-  private final AbortedSpans aborted;
+  private final AbortedSpans abortedSpans;
 
   /** The first offset of each producer's open transaction. */
-  private final Map<Long, Long> open;
+  private final Map<Long, Long> openTransactionStartOffsets;
 
   private final OptionalLong firstOpenOffset;
   private final List<Damage> unknownOutcomes;
@@ -31,25 +31,29 @@ public final class AbortedTransactions {
    * @param unknownOutcomes the ranges whose transaction outcome is unknown
    */
   AbortedTransactions(
-      AbortedSpans aborted,
-      Map<Long, Long> open,
+      AbortedSpans abortedSpans,
+      Map<Long, Long> openTransactionStartOffsets,
       OptionalLong firstOpenOffset,
       List<Damage> unknownOutcomes) {
-    this.aborted = aborted;
-    this.open = Map.copyOf(open);
+    this.abortedSpans = abortedSpans;
+    this.openTransactionStartOffsets = Map.copyOf(openTransactionStartOffsets);
     this.firstOpenOffset = firstOpenOffset;
     this.unknownOutcomes = List.copyOf(unknownOutcomes);
   }
 
   /**
-   * Builds the transaction state of a log by replaying the transactional batches and markers recorded in its segment indexes.
+   * Builds the transaction state of a log by replaying the transactional batches and markers
+   * recorded in its segment indexes.
    *
-   * @param initiallyOpenTransactions the first offset of each producer's transaction that was open before the
-   *     first segment
-   * @param corruptRanges the corrupt ranges in offset order; transaction markers in them are unreadable
+   * @param initiallyOpenTransactions the first offset of each producer's transaction that was open
+   *     before the first segment
+   * @param corruptRanges the corrupt ranges in offset order; transaction markers in them are
+   *     unreadable
    */
   public static AbortedTransactions of(
-      List<SegmentIndex> segments, Map<Long, Long> initiallyOpenTransactions, List<Damage> corruptRanges) {
+      List<SegmentIndex> segments,
+      Map<Long, Long> initiallyOpenTransactions,
+      List<Damage> corruptRanges) {
     TransactionTracker tracker = new TransactionTracker(initiallyOpenTransactions, corruptRanges);
     segments.forEach(segment -> segment.transactions().forEach(tracker::add));
     return tracker.transactions();
@@ -60,14 +64,20 @@ public final class AbortedTransactions {
     return firstOpenOffset;
   }
 
-  /** Returns the offset ranges whose transaction outcome is unknown, because the commit or abort marker may be in a corrupt part of the log. */
+  /**
+   * Returns the offset ranges whose transaction outcome is unknown, because the commit or abort
+   * marker may be in a corrupt part of the log.
+   */
   List<Damage> unknownOutcomes() {
     return unknownOutcomes;
   }
 
-  /** Returns whether a transactional batch is committed, aborted or still open. This method does not check {@link #unknownOutcomes}. */
+  /**
+   * Returns whether a transactional batch is committed, aborted or still open. This method does not
+   * check {@link #unknownOutcomes}.
+   */
   TransactionOutcome transactionOutcome(long producerId, long baseOffset) {
-    Long openStartOffset = open.get(producerId);
+    Long openStartOffset = openTransactionStartOffsets.get(producerId);
     if (openStartOffset != null && openStartOffset <= baseOffset) {
       return TransactionOutcome.OPEN;
     }
@@ -78,16 +88,16 @@ public final class AbortedTransactions {
 
   /** Returns whether any record in an offset range may belong to an aborted transaction. */
   boolean mayContainAborted(long startOffset, long endOffset) {
-    return aborted.intersect(startOffset, endOffset);
+    return abortedSpans.overlaps(startOffset, endOffset);
   }
 
   /** Returns a hash of the aborted transactions within an offset range. */
-  long fingerprint(long startOffset, long endOffset) {
-    return aborted.fingerprint(startOffset, endOffset);
+  long hashOfAbortedTransactions(long startOffset, long endOffset) {
+    return abortedSpans.hashOfRange(startOffset, endOffset);
   }
 
   /** Returns whether a transactional batch belongs to an aborted transaction. */
   boolean isAborted(long producerId, long baseOffset) {
-    return aborted.contains(producerId, baseOffset);
+    return abortedSpans.contains(producerId, baseOffset);
   }
 }

@@ -12,8 +12,9 @@ import io.whence.record.RecordBatch;
 /**
  * A cursor over the blocks of a log snapshot, which can skip blocks by timestamp. A <i>block</i> is
  * an indexed run of record batches of about 4 KiB. A record is <i>visible</i> if it is within the
- * cursor's offset bounds and readable at its isolation level. Each move or seek method returns whether the cursor is now on a block. After such a method returns {@code false}, reposition the cursor with {@link #moveToStart},
- * {@link #moveToOffset} or {@link #moveToEnd}. Not thread-safe.
+ * cursor's offset bounds and readable at its isolation level. Each move or seek method returns
+ * whether the cursor is now on a block. After such a method returns {@code false}, reposition the
+ * cursor with {@link #moveToStart}, {@link #moveToOffset} or {@link #moveToEnd}. Not thread-safe.
  */
 public final class BlockCursor {
   private final LogSnapshot log;
@@ -48,7 +49,10 @@ public final class BlockCursor {
     return moveToOffset(bounds.logStartOffset());
   }
 
-  /** Moves to the block that may contain the given offset, or otherwise to the first block after that offset. */
+  /**
+   * Moves to the block that may contain the given offset, or otherwise to the first block after
+   * that offset.
+   */
   public boolean moveToOffset(long offset) {
     long from = Math.max(offset, bounds.logStartOffset());
     segment = firstSegmentEndingAfter(from);
@@ -104,7 +108,10 @@ public final class BlockCursor {
     int nearest(BlockIndex blocks, int from);
   }
 
-  /** Moves forward to the nearest block that has a record at or after the given timestamp. The search includes the current block. */
+  /**
+   * Moves forward to the nearest block that has a record at or after the given timestamp. The
+   * search includes the current block.
+   */
   public boolean seekForward(long timestampMs) {
     return seekForward(
         new SeekCondition() {
@@ -120,7 +127,10 @@ public final class BlockCursor {
         });
   }
 
-  /** Moves backward to the nearest block that has a record at or before the given timestamp. The search includes the current block. */
+  /**
+   * Moves backward to the nearest block that has a record at or before the given timestamp. The
+   * search includes the current block.
+   */
   public boolean seekBackward(long timestampMs) {
     return seekBackward(
         new SeekCondition() {
@@ -136,7 +146,10 @@ public final class BlockCursor {
         });
   }
 
-  /** Moves forward to the nearest block whose timestamp range overlaps the given window. The search includes the current block. */
+  /**
+   * Moves forward to the nearest block whose timestamp range overlaps the given window. The search
+   * includes the current block.
+   */
   public boolean seekForward(TimeWindow window) {
     return seekForward(
         new SeekCondition() {
@@ -152,7 +165,10 @@ public final class BlockCursor {
         });
   }
 
-  /** Moves backward to the nearest block whose timestamp range overlaps the given window. The search includes the current block. */
+  /**
+   * Moves backward to the nearest block whose timestamp range overlaps the given window. The search
+   * includes the current block.
+   */
   public boolean seekBackward(TimeWindow window) {
     return seekBackward(
         new SeekCondition() {
@@ -168,7 +184,10 @@ public final class BlockCursor {
         });
   }
 
-  /** Moves forward to the nearest matching block. Loads the block index only for segments that may match. */
+  /**
+   * Moves forward to the nearest matching block. Loads the block index only for segments that may
+   * match.
+   */
   private boolean seekForward(SeekCondition condition) {
     while (isInSegment() && index().baseOffset() < bounds.endOffset()) {
       if (moveTo(condition)) {
@@ -228,7 +247,7 @@ public final class BlockCursor {
 
   /** Returns the number of the block's data records that have a timestamp. */
   public int timestampedRecordCount() {
-    return blocks().timedCount(block);
+    return blocks().timestampedCount(block);
   }
 
   /**
@@ -266,7 +285,7 @@ public final class BlockCursor {
     return log;
   }
 
-  SegmentView view() {
+  SegmentView segmentView() {
     return log.segment(segment);
   }
 

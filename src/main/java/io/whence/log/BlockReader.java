@@ -13,8 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Reads the records of one block (an indexed run of record batches) into reused buffers. Each batch is validated first, because the segment file may have been corrupted after its index was built. Each
- * thread has its own instance.
+ * Reads the records of one block (an indexed run of record batches) into reused buffers. Each batch
+ * is validated first, because the segment file may have been corrupted after its index was built.
+ * Each thread has its own instance.
  */
 final class BlockReader {
 
@@ -36,12 +37,12 @@ final class BlockReader {
   }
 
   void read(BlockCursor cursor, RecordVisitor visitor) {
-    SegmentIndex index = cursor.view().index();
+    SegmentIndex index = cursor.segmentView().index();
     BlockIndex blocks = cursor.blocks();
     int start = blocks.position(cursor.block());
     int length = index.endPosition(blocks, cursor.block()) - start;
-    reserve(length);
-    cursor.view().file().read(start, length, buffer);
+    ensureBufferCapacity(length);
+    cursor.segmentView().file().read(start, length, buffer);
     long previousLastOffset = index.startOffset(blocks, cursor.block()) - 1;
     boolean shouldContinue = true;
     for (int batchStart = 0;
@@ -79,7 +80,7 @@ final class BlockReader {
     }
   }
 
-  private void reserve(int length) {
+  private void ensureBufferCapacity(int length) {
     if (buffer.capacity() < length || buffer.capacity() > MAX_RETAINED_BUFFER_BYTES) {
       buffer = ByteBuffer.allocate(Math.max(length, INITIAL_BUFFER_BYTES));
     }
@@ -87,8 +88,8 @@ final class BlockReader {
 
   private static WhenceException reportCorruption(
       BlockCursor cursor, long position, String expected, String found) {
-    cursor.view().file().reportCorruption(position, expected, found);
-    String path = cursor.view().file().path().toString();
+    cursor.segmentView().file().reportCorruption(position, expected, found);
+    String path = cursor.segmentView().file().path().toString();
     return StorageFailures.corruption("corrupt segment", path, position, expected, found);
   }
 }

@@ -11,14 +11,17 @@ import java.util.Optional;
 
 /**
  * Builds the timelines (in-memory timestamp indexes, one per segment) that serve read_committed
- * lookups in an immutable log. A segment is rescanned if it may contain aborted records or records at or above the last stable offset. The other
- * segments reuse their read_uncommitted timeline. Stateless.
+ * lookups in an immutable log. A segment is rescanned if it may contain aborted records or records
+ * at or above the last stable offset. The other segments reuse their read_uncommitted timeline.
+ * Stateless.
  */
 final class CommittedTimelines {
   private CommittedTimelines() {}
 
   /**
-   * Returns a {@link TimelineSearch} that uses the read_committed timelines, or empty if a segment is unreadable. If a segment's timeline does not fit into the memory budget, lookups read that segment's log file instead.
+   * Returns a {@link TimelineSearch} that uses the read_committed timelines, or empty if a segment
+   * is unreadable. If a segment's timeline does not fit into the memory budget, lookups read that
+   * segment's log file instead.
    */
   static Optional<TimelineSearch> of(LogSnapshot log, TimelineBudget budget) {
     long logStartOffset = log.logStartOffset();
@@ -28,7 +31,10 @@ final class CommittedTimelines {
       for (SegmentView view : log.views()) {
         SegmentIndex index = view.index();
         if (index.nextOffset() > logStartOffset && index.baseOffset() < endOffset) {
-          views.add(log.mayHaveUncommittedRecords(index) ? committed(log, view, budget) : view);
+          views.add(
+              log.mayHaveUncommittedRecords(index)
+                  ? withCommittedTimeline(log, view, budget)
+                  : view);
         }
       }
     } catch (WhenceException e) {
@@ -38,7 +44,8 @@ final class CommittedTimelines {
     return Optional.of(TimelineSearch.of(views, logStartOffset));
   }
 
-  private static SegmentView committed(LogSnapshot log, SegmentView view, TimelineBudget budget) {
+  private static SegmentView withCommittedTimeline(
+      LogSnapshot log, SegmentView view, TimelineBudget budget) {
     SegmentIndex index = view.index();
     TimelineScan scan =
         TimelineScan.of(log, IsolationLevel.READ_COMMITTED, index.baseOffset(), index.nextOffset());

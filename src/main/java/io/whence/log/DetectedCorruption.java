@@ -18,7 +18,8 @@ public final class DetectedCorruption {
   }
 
   /**
-   * Returns the number of corrupt ranges found during log recovery, plus the number of segments in which a later read has found corruption. Offsets below the log start are ignored.
+   * Returns the number of corrupt ranges found during log recovery, plus the number of segments in
+   * which a later read has found corruption. Offsets below the log start are ignored.
    */
   public static int count(LogSnapshot log) {
     long start = log.logStartOffset();

@@ -22,20 +22,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consistent view of a partition's bounds, segments and indexes. The log start offset never
- * exceeds the end offset. A <i>timeline</i> is a segment's
- * in-memory timestamp index, and a <i>block</i> is an indexed run of record batches. A <i>partial
- * replica</i> is a local copy of a Kafka partition that lacks the oldest offsets of the leader's log. Those missing offsets are its <i>unreplicated prefix</i>. A {@link Damage} is a range of corrupt or missing data. Immutable.
+ * exceeds the end offset. A <i>timeline</i> is a segment's in-memory timestamp index, and a
+ * <i>block</i> is an indexed run of record batches. A <i>partial replica</i> is a local copy of a
+ * Kafka partition that lacks the oldest offsets of the leader's log. Those missing offsets are its
+ * <i>unreplicated prefix</i>. A {@link Damage} is a range of corrupt or missing data. Immutable.
  */
 public final class LogSnapshot {
   // The next four fields duplicate values from TimelineSearch. A bulk lookup in the active segment
   // then needs only this object's fields, which avoids CPU cache misses on other objects.
-  private final @Nullable SegmentTimeline active;
+  private final @Nullable SegmentTimeline activeTimeline;
   private final long maxMs;
 
   /** An upper bound of all timestamps that precede the active segment in the log. */
-  private final long activeAfterMs;
+  private final long maxMsBeforeActiveSegment;
 
-  private final long activeMinMs;
+  private final long activeSegmentMinMs;
 
   /** All segments but the last. */
   private final SegmentTable sealed;
@@ -96,12 +97,12 @@ public final class LogSnapshot {
     this.committedTimelines =
         transactions == AbortedTransactions.NONE ? timelines : committedTimelines;
     TimelineSearch search = timelines;
-    this.active = search == null || !damages.isEmpty() ? null : search.activeTimeline();
+    this.activeTimeline = search == null || !damages.isEmpty() ? null : search.activeTimeline();
     this.maxMs = search == null ? Long.MAX_VALUE : search.maxMs();
-    this.activeMinMs = search == null ? Long.MAX_VALUE : search.lastMinMs();
-    this.activeAfterMs =
+    this.activeSegmentMinMs = search == null ? Long.MAX_VALUE : search.lastSegmentMinMs();
+    this.maxMsBeforeActiveSegment =
         Math.max(
-            search == null ? Long.MAX_VALUE : search.maxMsBeforeLast(),
+            search == null ? Long.MAX_VALUE : search.maxMsBeforeLastSegment(),
             unreplicatedPrefix == null ? Long.MIN_VALUE : unreplicatedPrefix.timestampBoundMs());
   }
 
@@ -128,7 +129,7 @@ public final class LogSnapshot {
     }
     boolean isBelowStart = last != null && last.index().nextOffset() <= logStartOffset;
     return new TimelineSearch(
-        sealed.from(logStartOffset), isBelowStart ? null : last, logStartOffset);
+        sealed.startingAt(logStartOffset), isBelowStart ? null : last, logStartOffset);
   }
 
   /** Returns the earliest offset that a client may read, inclusive. */
@@ -136,12 +137,17 @@ public final class LogSnapshot {
     return logStartOffset;
   }
 
-  /** Returns the first offset that is stored locally. In a partial replica, this offset is greater than the log start offset. */
+  /**
+   * Returns the first offset that is stored locally. In a partial replica, this offset is greater
+   * than the log start offset.
+   */
   public long firstOffset() {
     return unreplicatedPrefix == null ? logStartOffset : unreplicatedPrefix.endOffset();
   }
 
-  /** Returns the leader epochs, which are empty unless the log is a replica of a Kafka partition. */
+  /**
+   * Returns the leader epochs, which are empty unless the log is a replica of a Kafka partition.
+   */
   public LeaderEpochs leaderEpochs() {
     return epochs;
   }
@@ -208,7 +214,8 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns an upper bound of the timestamps of the records at or after {@code fromOffset}. The bound is computed from the maximum timestamp of each segment, without reading any records.
+   * Returns an upper bound of the timestamps of the records at or after {@code fromOffset}. The
+   * bound is computed from the maximum timestamp of each segment, without reading any records.
    *
    * @return {@link Long#MIN_VALUE} if those segments have no timestamps
    */
@@ -225,24 +232,31 @@ public final class LogSnapshot {
   }
 
   /**
-   * Estimates whether a lookup of the first record at or after the given timestamp needs records that are not stored locally. This is the case if the log is empty, if the timestamp is newer than all local records, or if the unreplicated prefix may contain a match.
+   * Estimates whether a lookup of the first record at or after the given timestamp needs records
+   * that are not stored locally. This is the case if the log is empty, if the timestamp is newer
+   * than all local records, or if the unreplicated prefix may contain a match.
    */
-  public boolean mayBeOutsideIndex(long timestampMs, IsolationLevel isolation) {
+  public boolean mayNeedUnreplicatedRecords(long timestampMs, IsolationLevel isolation) {
     TimelineSearch committed = needsCommittedTimelines(isolation) ? committedTimelines : null;
     return logStartOffset == highWatermark
         || timestampMs > (committed == null ? maxMs : committed.maxMs())
-        || (timestampMs <= activeAfterMs && prefixMayContainAtOrAfter(timestampMs));
+        || (timestampMs <= maxMsBeforeActiveSegment && prefixMayContainAtOrAfter(timestampMs));
   }
 
   /**
-   * Returns the timeline in which to search for the first record at or after the given non-negative timestamp. If that timeline has a match, no other segment needs to be searched. Returns null if the timeline is not loaded, or if deleted, corrupt or unreplicated records could change the result.
+   * Returns the timeline in which to search for the first record at or after the given non-negative
+   * timestamp. If that timeline has a match, no other segment needs to be searched. Returns null if
+   * the timeline is not loaded, or if deleted, corrupt or unreplicated records could change the
+   * result.
    *
    * @param scratch a reusable object that this method may overwrite
    */
-  public @Nullable SegmentTimeline firstTimeline(
+  public @Nullable SegmentTimeline timelineForAtOrAfter(
       long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
-    if (active != null && timestampMs > activeAfterMs && !needsCommittedTimelines(isolation)) {
-      return active;
+    if (activeTimeline != null
+        && timestampMs > maxMsBeforeActiveSegment
+        && !needsCommittedTimelines(isolation)) {
+      return activeTimeline;
     }
     TimelineSearch search = timelines(isolation);
     return search != null && isIntact(isolation) && !prefixMayContainAtOrAfter(timestampMs)
@@ -250,11 +264,15 @@ public final class LogSnapshot {
         : null;
   }
 
-  /** Like {@link #firstTimeline}, but for the last record at or before the given timestamp. */
-  public @Nullable SegmentTimeline lastTimeline(
+  /**
+   * Like {@link #timelineForAtOrAfter}, but for the last record at or before the given timestamp.
+   */
+  public @Nullable SegmentTimeline timelineForAtOrBefore(
       long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
-    if (active != null && timestampMs >= activeMinMs && !needsCommittedTimelines(isolation)) {
-      return active;
+    if (activeTimeline != null
+        && timestampMs >= activeSegmentMinMs
+        && !needsCommittedTimelines(isolation)) {
+      return activeTimeline;
     }
     TimelineSearch search = timelines(isolation);
     return search != null && isIntact(isolation) ? search.lastTimeline(timestampMs, scratch) : null;
@@ -273,7 +291,8 @@ public final class LogSnapshot {
    * Fails if part of an offset range is corrupt or not replicated. Under read_committed, it also
    * fails if corruption makes the outcome of a transaction in or next to the range unknown.
    *
-   * @param fromMs the oldest timestamp that the caller needs; the unreplicated prefix causes no failure if all its records are known to be older
+   * @param fromMs the oldest timestamp that the caller needs; the unreplicated prefix causes no
+   *     failure if all its records are known to be older
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code NOT_FOLLOWED}
    */
   public void requireReadable(
@@ -291,7 +310,9 @@ public final class LogSnapshot {
     }
   }
 
-  /** Returns whether {@link #requireReadable} would succeed regardless of the records' timestamps. */
+  /**
+   * Returns whether {@link #requireReadable} would succeed regardless of the records' timestamps.
+   */
   public boolean isReadable(long startOffset, long endOffset, IsolationLevel isolation) {
     return firstDamage(startOffset, endOffset, isolation).isEmpty()
         && (unreplicatedPrefix == null
@@ -338,7 +359,9 @@ public final class LogSnapshot {
    * Reads the records that are visible at the given isolation level from the segment files.
    *
    * @param offset the first offset to read, which must be within the log's bounds
-   * @param maxBytes the maximum total size of the keys, values and headers. The first record is returned even if it exceeds this limit. However, if the first record exceeds {@link StoredRecord#LARGEST_BYTES}, the read fails with {@code UNSUPPORTED}.
+   * @param maxBytes the maximum total size of the keys, values and headers. The first record is
+   *     returned even if it exceeds this limit. However, if the first record exceeds {@link
+   *     StoredRecord#MAX_SIZE_BYTES}, the read fails with {@code UNSUPPORTED}.
    */
   public List<StoredRecord> read(
       long offset,
@@ -362,13 +385,14 @@ public final class LogSnapshot {
    * visitor may call {@link #transactionOutcome}, but must not read other records.
    *
    * @param fromOffset the first offset; clamped to the log start
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a record is unreadable; if the corruption is already known, the exception is thrown before any record is visited
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a record is unreadable; if the
+   *     corruption is already known, the exception is thrown before any record is visited
    */
   public void readAll(long fromOffset, RecordVisitor visitor, Cancellation cancellation) {
     long start = Math.max(fromOffset, logStartOffset());
     if (start < highWatermark()) {
       requireReadable(start, highWatermark(), IsolationLevel.READ_UNCOMMITTED);
-      new AllRecords(start, visitor).readFrom(this, cancellation);
+      new AllRecordsReader(start, visitor).readFrom(this, cancellation);
     }
   }
 
@@ -396,8 +420,8 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns the {@link TimelineSearch} for in-memory lookups, or null if the timelines contain records that are not
-   * visible at this isolation level.
+   * Returns the {@link TimelineSearch} for in-memory lookups, or null if the timelines contain
+   * records that are not visible at this isolation level.
    */
   public @Nullable TimelineSearch timelines(IsolationLevel isolation) {
     return isolation == IsolationLevel.READ_COMMITTED ? committedTimelines : timelines;
@@ -428,7 +452,10 @@ public final class LogSnapshot {
     return transactions != AbortedTransactions.NONE;
   }
 
-  /** Returns whether a segment may contain aborted records or records at or above the last stable offset. */
+  /**
+   * Returns whether a segment may contain aborted records or records at or above the last stable
+   * offset.
+   */
   public boolean mayHaveUncommittedRecords(SegmentIndex segment) {
     return segment.nextOffset() > lastStableOffset()
         || transactions.mayContainAborted(segment.baseOffset(), segment.nextOffset());
@@ -436,7 +463,7 @@ public final class LogSnapshot {
 
   /** Returns a hash of a segment's aborted transactions. */
   public long abortedTransactionsHash(SegmentIndex segment) {
-    return transactions.fingerprint(segment.baseOffset(), segment.nextOffset());
+    return transactions.hashOfAbortedTransactions(segment.baseOffset(), segment.nextOffset());
   }
 
   /** Returns whether the log is complete and free of known corruption. */
@@ -454,7 +481,9 @@ public final class LogSnapshot {
             || transactions.unknownOutcomes().isEmpty());
   }
 
-  /** Returns whether the unreplicated prefix may contain a record at or after the given timestamp. */
+  /**
+   * Returns whether the unreplicated prefix may contain a record at or after the given timestamp.
+   */
   private boolean prefixMayContainAtOrAfter(long timestampMs) {
     return unreplicatedPrefix != null && unreplicatedPrefix.mayContainAtOrAfter(timestampMs);
   }

@@ -9,7 +9,10 @@ import java.util.Optional;
 
 /**
  * Removes the records below the log start offset from the first segment's <i>timeline</i>, its
- * in-memory timestamp index. A timeline may omit a record when an earlier record has a larger timestamp, because a lookup would find the earlier record first. After the earlier record is deleted, an omitted record can become a lookup result. Trimming therefore rereads the affected records from the log. Stateless.
+ * in-memory timestamp index. A timeline may omit a record when an earlier record has a larger
+ * timestamp, because a lookup would find the earlier record first. After the earlier record is
+ * deleted, an omitted record can become a lookup result. Trimming therefore rereads the affected
+ * records from the log. Stateless.
  */
 public final class LogStartTrim {
   private LogStartTrim() {}
@@ -51,8 +54,9 @@ public final class LogStartTrim {
   }
 
   /**
-   * Returns a segment's timeline without the records below the log start offset. Returns empty if the timeline is not loaded, if the log is unreadable, or if more than
-   * {@code maxOffsets} offsets would have to be reread.
+   * Returns a segment's timeline without the records below the log start offset. Returns empty if
+   * the timeline is not loaded, if the log is unreadable, or if more than {@code maxOffsets}
+   * offsets would have to be reread.
    */
   public static Optional<SegmentTimeline> of(
       SegmentView view, long logStartOffset, long maxOffsets) {
@@ -73,8 +77,9 @@ public final class LogStartTrim {
   }
 
   /**
-   * Builds a timeline of the records from the log start offset up to {@code validFromOffset}, the offset
-   * from which the existing timeline is still valid. Returns empty if the records are unreadable.
+   * Builds a timeline of the records from the log start offset up to {@code validFromOffset}, the
+   * offset from which the existing timeline is still valid. Returns empty if the records are
+   * unreadable.
    */
   public static Optional<SegmentTimeline> rereadRecords(
       SegmentView view, long logStartOffset, long validFromOffset) {

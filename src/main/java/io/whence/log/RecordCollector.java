@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects copies of the visited records until a limit on their count or total size is reached. Not thread-safe. */
+/**
+ * Collects copies of the visited records until a limit on their count or total size is reached. Not
+ * thread-safe.
+ */
 final class RecordCollector implements RecordVisitor {
-  private final long offset;
+  private final long startOffset;
   private final int maxRecords;
   private final long maxBytes;
   private final long maxRecordBytes;
@@ -17,16 +20,16 @@ final class RecordCollector implements RecordVisitor {
   private long bytes;
   private boolean full;
 
-  RecordCollector(long offset, int maxRecords, long maxBytes) {
-    this(offset, maxRecords, maxBytes, StoredRecord.LARGEST_BYTES);
+  RecordCollector(long startOffset, int maxRecords, long maxBytes) {
+    this(startOffset, maxRecords, maxBytes, StoredRecord.MAX_SIZE_BYTES);
   }
 
   /**
    * Creates a collector. A record larger than {@code maxRecordBytes} ends the read, or fails the
    * read if it is the first record.
    */
-  RecordCollector(long offset, int maxRecords, long maxBytes, long maxRecordBytes) {
-    this.offset = offset;
+  RecordCollector(long startOffset, int maxRecords, long maxBytes, long maxRecordBytes) {
+    this.startOffset = startOffset;
     this.maxRecords = maxRecords;
     this.maxBytes = maxBytes;
     this.maxRecordBytes = maxRecordBytes;
@@ -34,7 +37,7 @@ final class RecordCollector implements RecordVisitor {
 
   @Override
   public boolean visit(RecordBatch batch, RecordCursor record) {
-    if (record.offset() < offset) {
+    if (record.offset() < startOffset) {
       return true;
     }
     if (record.sizeInBytes() > maxRecordBytes) {

@@ -7,7 +7,8 @@ import io.whence.record.RecordCursor;
 @FunctionalInterface
 public interface RecordVisitor {
   /**
-   * Visits a record. Both arguments are reused for later records, so the visitor must not keep references to them.
+   * Visits a record. Both arguments are reused for later records, so the visitor must not keep
+   * references to them.
    *
    * @return whether to continue
    */

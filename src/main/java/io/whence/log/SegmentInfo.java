@@ -7,7 +7,8 @@ import io.whence.log.index.TimestampHealth;
  *
  * @param nextOffset the offset after its last record
  * @param sizeBytes the size of its .log file
- * @param preloaded whether its timeline (the index that maps the segment's timestamps to offsets) is loaded in memory
+ * @param preloaded whether its timeline (the index that maps the segment's timestamps to offsets)
+ *     is loaded in memory
  * @param timelineBytes the memory that the timeline needs, whether or not it is currently loaded
  */
 public record SegmentInfo(

@@ -14,8 +14,8 @@ public final class SegmentTable {
   private final SegmentView[] segments;
 
   /**
-   * For each segment, the maximum timestamp across that segment and all earlier segments. The first segment is excluded,
-   * because its timestamp range may include deleted records.
+   * For each segment, the maximum timestamp across that segment and all earlier segments. The first
+   * segment is excluded, because its timestamp range may include deleted records.
    */
   private final long[] maxMsUpTo;
 
@@ -52,7 +52,7 @@ public final class SegmentTable {
   }
 
   /** Returns a table without the segments that end at or before the given offset. */
-  SegmentTable from(long offset) {
+  SegmentTable startingAt(long offset) {
     int skipped = 0;
     while (skipped < segments.length && segments[skipped].index().nextOffset() <= offset) {
       skipped++;
@@ -79,8 +79,8 @@ public final class SegmentTable {
   }
 
   /**
-   * Returns the index of the earliest segment with a record at or after the given timestamp, or the segment
-   * count if there is none. The first segment is not considered.
+   * Returns the index of the earliest segment with a record at or after the given timestamp, or the
+   * segment count if there is none. The first segment is not considered.
    */
   int firstWithRecordAtOrAfter(long timestampMs) {
     int low = Math.min(1, segments.length);
@@ -98,8 +98,8 @@ public final class SegmentTable {
   }
 
   /**
-   * Returns the index of the last segment with a record at or before the given timestamp, or -1 if there is
-   * none.
+   * Returns the index of the last segment with a record at or before the given timestamp, or -1 if
+   * there is none.
    */
   int lastWithRecordAtOrBefore(long timestampMs) {
     int low = -1;

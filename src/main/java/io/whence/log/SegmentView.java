@@ -8,7 +8,8 @@ import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
 
 /**
- * A read-only view of one segment in a log snapshot. Immutable, except that the timeline in {@code slot} can be loaded into memory or evicted.
+ * A read-only view of one segment in a log snapshot. Immutable, except that the timeline in {@code
+ * slot} can be loaded into memory or evicted.
  *
  * @param file the .log file, which may have grown since the snapshot
  * @param slot holds the segment's timeline (its exact timestamp index) while that is in memory; the

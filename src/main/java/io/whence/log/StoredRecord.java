@@ -18,7 +18,8 @@ public record StoredRecord(
    * The maximum size of a record that can be read. A few concurrent reads of larger records could
    * exhaust the heap.
    */
-  public static final long LARGEST_BYTES = Math.max(1 << 20, Runtime.getRuntime().maxMemory() / 32);
+  public static final long MAX_SIZE_BYTES =
+      Math.max(1 << 20, Runtime.getRuntime().maxMemory() / 32);
 
   public StoredRecord {
     headers = List.copyOf(headers);

@@ -95,7 +95,8 @@ public final class TimelineScan implements RecordVisitor {
   }
 
   /**
-   * Returns the record counts and timestamp range of the scan. The scan does not measure how far timestamps are out of order, so that field of the result is always 0.
+   * Returns the record counts and timestamp range of the scan. The scan does not measure how far
+   * timestamps are out of order, so that field of the result is always 0.
    */
   public TimestampHealth timestampHealth() {
     return new TimestampHealth(recordCount, recordCount - timestampedCount, minMs, maxMs, 0);

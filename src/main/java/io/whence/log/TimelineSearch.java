@@ -9,7 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a log snapshot by timestamp, without locks, I/O or allocation. Each segment has a <i>timeline</i>, which is its exact timestamp-to-offset index. This class uses only the timelines that are already in memory. Like {@link BlockCursor}, it skips corrupt ranges. The search methods store the record that they find in a {@link TimelineHit} supplied by the caller. Immutable.
+ * Searches a log snapshot by timestamp, without locks, I/O or allocation. Each segment has a
+ * <i>timeline</i>, which is its exact timestamp-to-offset index. This class uses only the timelines
+ * that are already in memory. Like {@link BlockCursor}, it skips corrupt ranges. The search methods
+ * store the record that they find in a {@link TimelineHit} supplied by the caller. Immutable.
  */
 public final class TimelineSearch {
   /** The outcome of a search. */
@@ -28,11 +31,14 @@ public final class TimelineSearch {
   private final int lastIndex;
   private final long logStartOffset;
 
-  /** The largest timestamp of the first segment. This field and the next two are copied from the segments to avoid CPU cache misses during a search. */
-  private final long firstMaxMs;
+  /**
+   * The largest timestamp of the first segment. This field and the next two are copied from the
+   * segments to avoid CPU cache misses during a search.
+   */
+  private final long firstSegmentMaxMs;
 
-  private final long lastMaxMs;
-  private final long lastMinMs;
+  private final long lastSegmentMaxMs;
+  private final long lastSegmentMinMs;
 
   /** Whether the first segment begins below the log start. */
   private final boolean startsBelowLogStart;
@@ -45,9 +51,9 @@ public final class TimelineSearch {
     this.lastIndex = sealed.count() - (lastSegment == null ? 1 : 0);
     this.logStartOffset = logStartOffset;
     boolean hasSegments = lastIndex >= 0;
-    this.firstMaxMs = hasSegments ? timestamps(0).maxMs() : Long.MIN_VALUE;
-    this.lastMaxMs = hasSegments ? timestamps(lastIndex).maxMs() : Long.MIN_VALUE;
-    this.lastMinMs = hasSegments ? timestamps(lastIndex).minMs() : Long.MAX_VALUE;
+    this.firstSegmentMaxMs = hasSegments ? timestamps(0).maxMs() : Long.MIN_VALUE;
+    this.lastSegmentMaxMs = hasSegments ? timestamps(lastIndex).maxMs() : Long.MIN_VALUE;
+    this.lastSegmentMinMs = hasSegments ? timestamps(lastIndex).minMs() : Long.MAX_VALUE;
     this.startsBelowLogStart = hasSegments && segment(0).index().baseOffset() < logStartOffset;
   }
 
@@ -79,9 +85,11 @@ public final class TimelineSearch {
   }
 
   /**
-   * Returns whether every segment that may overlap a time window has its timeline in memory and can be searched quickly enough for an event loop thread, as defined by {@link SegmentTimeline#isCheapWindow}.
+   * Returns whether every segment that may overlap a time window has its timeline in memory and can
+   * be searched quickly enough for an event loop thread, as defined by {@link
+   * SegmentTimeline#isCheapWindow}.
    */
-  public boolean isCheapWindow(long fromMs, long toMs) {
+  public boolean canSearchWindowQuickly(long fromMs, long toMs) {
     int end = lastSegmentAtOrBefore(toMs - 1);
     for (int segmentIndex = firstSegmentAtOrAfter(fromMs); segmentIndex <= end; segmentIndex++) {
       SegmentTimeline timeline = slot(segmentIndex).timeline();
@@ -94,14 +102,16 @@ public final class TimelineSearch {
 
   /** Returns the first segment that may have a record at or after a time. */
   public int firstSegmentAtOrAfter(long timestampMs) {
-    return firstMaxMs >= timestampMs ? 0 : sealed.firstWithRecordAtOrAfter(timestampMs);
+    return firstSegmentMaxMs >= timestampMs ? 0 : sealed.firstWithRecordAtOrAfter(timestampMs);
   }
 
   /**
    * Returns the last segment that may have a record at or before a time, or -1 if there is none.
    */
   public int lastSegmentAtOrBefore(long timestampMs) {
-    return lastMinMs <= timestampMs ? lastIndex : sealed.lastWithRecordAtOrBefore(timestampMs);
+    return lastSegmentMinMs <= timestampMs
+        ? lastIndex
+        : sealed.lastWithRecordAtOrBefore(timestampMs);
   }
 
   private SegmentView segment(int i) {
@@ -124,7 +134,7 @@ public final class TimelineSearch {
 
   /** Finds the first record at or after a non-negative time. */
   public Result firstAtOrAfter(long timestampMs, TimelineHit hit) {
-    if (firstMaxMs >= timestampMs) {
+    if (firstSegmentMaxMs >= timestampMs) {
       Result result = firstAtOrAfter(0, timestampMs, hit);
       if (result != Result.NONE) {
         return result;
@@ -134,7 +144,7 @@ public final class TimelineSearch {
     if (segment < sealed.count()) {
       return firstAtOrAfter(segment, timestampMs, hit);
     }
-    return lastIndex > 0 && lastMaxMs >= timestampMs
+    return lastIndex > 0 && lastSegmentMaxMs >= timestampMs
         ? firstAtOrAfter(lastIndex, timestampMs, hit)
         : Result.NONE;
   }
@@ -150,16 +160,16 @@ public final class TimelineSearch {
 
   /** Returns an upper bound of all timestamps. */
   long maxMs() {
-    return Math.max(lastMaxMs, maxMsBeforeLast());
+    return Math.max(lastSegmentMaxMs, maxMsBeforeLastSegment());
   }
 
   /** Returns an upper bound of the timestamps in all segments but the last. */
-  long maxMsBeforeLast() {
-    return lastIndex > 0 ? Math.max(firstMaxMs, sealed.maxMsAfterFirst()) : Long.MIN_VALUE;
+  long maxMsBeforeLastSegment() {
+    return lastIndex > 0 ? Math.max(firstSegmentMaxMs, sealed.maxMsAfterFirst()) : Long.MIN_VALUE;
   }
 
-  long lastMinMs() {
-    return lastMinMs;
+  long lastSegmentMinMs() {
+    return lastSegmentMinMs;
   }
 
   /**
@@ -184,7 +194,7 @@ public final class TimelineSearch {
       return null;
     }
     int segmentIndex =
-        firstMaxMs >= timestampMs
+        firstSegmentMaxMs >= timestampMs
             ? 0
             : Math.min(sealed.firstWithRecordAtOrAfter(timestampMs), lastIndex);
     SegmentTimeline timeline = slot(segmentIndex).timeline();
@@ -218,7 +228,9 @@ public final class TimelineSearch {
   }
 
   /**
-   * Returns whether a timeline has no records below the log start offset. A timeline may omit a record whose timestamp is smaller than that of an earlier record. If the earlier record is below the log start offset, the omitted record could be the correct result.
+   * Returns whether a timeline has no records below the log start offset. A timeline may omit a
+   * record whose timestamp is smaller than that of an earlier record. If the earlier record is
+   * below the log start offset, the omitted record could be the correct result.
    */
   private boolean isTrimmed(SegmentTimeline timeline, TimelineHit scratch) {
     return !timeline.first(scratch) || scratch.offset() >= logStartOffset;
@@ -233,7 +245,7 @@ public final class TimelineSearch {
     if (lastIndex < 0 || timestampMs < 0) {
       return Result.NONE;
     }
-    if (lastMinMs <= timestampMs) {
+    if (lastSegmentMinMs <= timestampMs) {
       Result result = lastAtOrBefore(lastIndex, timestampMs, hit, next);
       if (result != Result.NONE) {
         return result;
@@ -304,9 +316,9 @@ public final class TimelineSearch {
     if (lastIndex < 0) {
       return Result.NONE;
     }
-    long firstMs = firstMaxMs;
+    long firstMs = firstSegmentMaxMs;
     long sealedMs = sealed.maxMsAfterFirst();
-    long lastMs = lastIndex == 0 ? Long.MIN_VALUE : lastMaxMs;
+    long lastMs = lastIndex == 0 ? Long.MIN_VALUE : lastSegmentMaxMs;
     if (firstMs >= 0 && firstMs >= sealedMs && firstMs >= lastMs) {
       Result result = firstWithMaxTimestamp(0, hit);
       if (result == Result.FOUND && hit.offset() < logStartOffset) {
@@ -328,12 +340,12 @@ public final class TimelineSearch {
     if (timeline == null) {
       return Result.NOT_LOADED;
     }
-    return timeline.firstOfLargest(hit) ? Result.FOUND : Result.NONE;
+    return timeline.firstWithMaxTimestamp(hit) ? Result.FOUND : Result.NONE;
   }
 
   /**
-   * Returns {@link Result#FOUND} if the log has at least one record. If {@code requireTimestamp} is set, only records with a
-   * timestamp count.
+   * Returns {@link Result#FOUND} if the log has at least one record. If {@code requireTimestamp} is
+   * set, only records with a timestamp count.
    */
   public Result anyRecord(boolean requireTimestamp, TimelineHit scratch) {
     for (int i = 1; i <= lastIndex; i++) {
@@ -348,6 +360,6 @@ public final class TimelineSearch {
     if (!requireTimestamp) {
       return first(scratch);
     }
-    return firstMaxMs >= 0 ? firstAtOrAfter(0, 0, scratch) : Result.NONE;
+    return firstSegmentMaxMs >= 0 ? firstAtOrAfter(0, 0, scratch) : Result.NONE;
   }
 }

@@ -77,7 +77,8 @@ public final class TransactionTracker {
   }
 
   /**
-   * Ends the transactions that are known to have completed, but whose commit or abort marker was removed by compaction or is corrupt.
+   * Ends the transactions that are known to have completed, but whose commit or abort marker was
+   * removed by compaction or is corrupt.
    *
    * @param completedBelowOffset transactions that began below this offset have completed
    * @param endOffset the end of the fetched offsets, exclusive
@@ -94,15 +95,16 @@ public final class TransactionTracker {
       }
       OffsetRange range = new OffsetRange(first.getValue(), endOffset);
       String expected = "a transaction marker for producer " + first.getKey();
-      unknownRanges.add(new Damage(range, logName, 0, expected, "none up to offset " + (endOffset - 1)));
+      unknownRanges.add(
+          new Damage(range, logName, 0, expected, "none up to offset " + (endOffset - 1)));
       open.remove(first.getKey());
     }
-    addUnknown(unknownRanges);
+    addUnknownOutcomes(unknownRanges);
     return unknownRanges;
   }
 
   /** Adds offset ranges whose transaction outcome is unknown. */
-  public void addUnknown(List<Damage> unknown) {
+  public void addUnknownOutcomes(List<Damage> unknown) {
     if (!unknown.isEmpty()) {
       missingMarkers.addAll(unknown);
       cachedState = null;
@@ -120,7 +122,7 @@ public final class TransactionTracker {
 
   /** Returns the transaction state, using the given offset as the first unstable offset. */
   public AbortedTransactions transactions(OptionalLong firstOpenOffset) {
-    List<Damage> unknown = new ArrayList<>(outcomes.found());
+    List<Damage> unknown = new ArrayList<>(outcomes.unknownRanges());
     unknown.addAll(missingMarkers);
     return open.isEmpty() && aborted.isEmpty() && unknown.isEmpty() && firstOpenOffset.isEmpty()
         ? AbortedTransactions.NONE

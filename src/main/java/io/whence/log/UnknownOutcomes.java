@@ -17,17 +17,22 @@ final class UnknownOutcomes {
   private final List<Damage> damages;
   private int nextDamageIndex;
 
-  /** For each producer ID, the most recent corrupt range that started while the producer had an open transaction. */
+  /**
+   * For each producer ID, the most recent corrupt range that started while the producer had an open
+   * transaction.
+   */
   private final Map<Long, Damage> spannedDamage = new HashMap<>();
 
-  private final List<Damage> found = new ArrayList<>();
+  private final List<Damage> unknownRanges = new ArrayList<>();
 
   UnknownOutcomes(List<Damage> damages) {
     this.damages = damages;
   }
 
   /**
-   * Processes the corrupt ranges that start at or before an event. If the event is the marker of a transaction that was open at a corrupt range, records that the outcome of the transaction's records before that range is unknown.
+   * Processes the corrupt ranges that start at or before an event. If the event is the marker of a
+   * transaction that was open at a corrupt range, records that the outcome of the transaction's
+   * records before that range is unknown.
    *
    * @param open the first offset of each producer's transaction that is open before the event
    */
@@ -44,12 +49,12 @@ final class UnknownOutcomes {
     Long startOffset = open.get(event.producerId());
     if (damage != null && startOffset != null) {
       long end = Math.max(startOffset, damage.range().startOffset());
-      found.add(damage.withRange(new OffsetRange(startOffset, end)));
+      unknownRanges.add(damage.withRange(new OffsetRange(startOffset, end)));
     }
   }
 
   /** Returns the ranges with an unknown outcome, each with the corruption that caused it. */
-  List<Damage> found() {
-    return found;
+  List<Damage> unknownRanges() {
+    return unknownRanges;
   }
 }

@@ -3,22 +3,24 @@ package io.whence.lookup;
 import java.util.BitSet;
 
 /**
- * The partitions of a topic whose lookup results cannot be returned until the local replica is known to have reached the leader's log end offset. A result may be computed while the request is waiting for the replica. Such a result is used unless its partition has been marked as outdated, in which case the lookup is repeated. Not
- * thread-safe.
+ * The partitions of a topic whose lookup results cannot be returned until the local replica is
+ * known to have reached the leader's log end offset. A result may be computed while the request is
+ * waiting for the replica. Such a result is used unless its partition has been marked as outdated,
+ * in which case the lookup is repeated. Not thread-safe.
  */
 final class DeferredPartitions {
-  private final BitSet all = new BitSet();
+  private final BitSet deferred = new BitSet();
   private final BitSet outdated = new BitSet();
 
   /** Adds a partition, and returns true if it was not already present. */
   boolean add(int partition) {
-    boolean isNew = !all.get(partition);
-    all.set(partition);
+    boolean isNew = !deferred.get(partition);
+    deferred.set(partition);
     return isNew;
   }
 
   boolean contains(int partition) {
-    return all.get(partition);
+    return deferred.get(partition);
   }
 
   void markOutdated(int partition) {
@@ -31,10 +33,10 @@ final class DeferredPartitions {
 
   /** Returns the partitions in ascending order. */
   int[] toArray() {
-    int[] partitions = new int[all.cardinality()];
-    boolean contiguousFromZero = partitions.length == all.length();
+    int[] partitions = new int[deferred.cardinality()];
+    boolean contiguousFromZero = partitions.length == deferred.length();
     for (int i = 0, next = 0; i < partitions.length; i++) {
-      partitions[i] = contiguousFromZero ? i : all.nextSetBit(next);
+      partitions[i] = contiguousFromZero ? i : deferred.nextSetBit(next);
       next = partitions[i] + 1;
     }
     return partitions;

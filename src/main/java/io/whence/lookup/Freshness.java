@@ -7,14 +7,17 @@ import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 
 /**
- * Decides which of a request's results need a confirmation. A <i>confirmation</i> fetches the leader's log end offset and waits for the local replica to reach that offset. <i>Staleness</i> is the time since the last confirmation.
+ * Decides which of a request's results need a confirmation. A <i>confirmation</i> fetches the
+ * leader's log end offset and waits for the local replica to reach that offset. <i>Staleness</i> is
+ * the time since the last confirmation.
  *
- * <p>A record found by searching forward remains
- * the correct result regardless of later appends, so it needs no confirmation. A lookup of the log start offset does not need a confirmation either. Every other result depends on the log end. Immutable.
+ * <p>A record found by searching forward remains the correct result regardless of later appends, so
+ * it needs no confirmation. A lookup of the log start offset does not need a confirmation either.
+ * Every other result depends on the log end. Immutable.
  *
- * @param usesBrokers whether the source replicates a Kafka cluster and the request allows contacting that cluster's brokers
- * @param sourceStalenessMs the source's staleness at the
- *     start of the request
+ * @param usesBrokers whether the source replicates a Kafka cluster and the request allows
+ *     contacting that cluster's brokers
+ * @param sourceStalenessMs the source's staleness at the start of the request
  */
 record Freshness(
     LogSource source, boolean usesBrokers, long maxStalenessMs, long sourceStalenessMs) {
@@ -24,9 +27,10 @@ record Freshness(
   }
 
   /**
-   * Returns the maximum staleness at which a FOUND result needs no confirmation, or -1 if a result for this position always needs a confirmation.
+   * Returns the maximum staleness at which a FOUND result needs no confirmation, or -1 if a result
+   * for this position always needs a confirmation.
    */
-  long maxFreshMs(Position position) {
+  long maxStalenessWithoutConfirmationMs(Position position) {
     return needsConfirmation(position, Outcome.FOUND, 0) ? -1 : maxStalenessMs;
   }
 
@@ -36,16 +40,18 @@ record Freshness(
    */
   boolean needsConfirmation(Position position, Outcome outcome, long stalenessMs) {
     return usesBrokers
-        && (stalenessMs > maxStalenessMs || maxStalenessMs == 0 || dependsOnEnd(position, outcome));
+        && (stalenessMs > maxStalenessMs
+            || maxStalenessMs == 0
+            || dependsOnLogEnd(position, outcome));
   }
 
-  private static boolean dependsOnEnd(Position position, Outcome outcome) {
+  private static boolean dependsOnLogEnd(Position position, Outcome outcome) {
     return !(position instanceof Position.Earliest)
         && !(position instanceof Position.AtOrAfter && outcome == Outcome.FOUND);
   }
 
   /** Throws if the age of a topic's cached partition list exceeds the request's staleness limit. */
-  void requireListWithinLimit(String topic, long ageMs) {
+  void requireFreshPartitionList(String topic, long ageMs) {
     if (ageMs > maxStalenessMs) {
       throw WhenceException.of(
           ErrorReason.LEADER_UNAVAILABLE,
@@ -57,7 +63,7 @@ record Freshness(
   }
 
   /** Throws if a result that will not be confirmed exceeds the request's staleness limit. */
-  void requireWithinLimit(String topic, int partition, long stalenessMs) {
+  void requireWithinStalenessLimit(String topic, int partition, long stalenessMs) {
     if (stalenessMs <= maxStalenessMs) {
       return;
     }

@@ -11,24 +11,29 @@ import java.util.function.Supplier;
  */
 public final class FreshnessRule<K, T> {
   private final boolean always;
-  private final BiPredicate<K, Supplier<LogSnapshot>> anticipated;
-  private final BiPredicate<K, T> needed;
+  private final BiPredicate<K, Supplier<LogSnapshot>> predictedToNeedLogEnd;
+  private final BiPredicate<K, T> resultNeedsLogEnd;
 
   private FreshnessRule(
-      boolean always, BiPredicate<K, Supplier<LogSnapshot>> predictedToNeedLogEnd, BiPredicate<K, T> resultNeedsLogEnd) {
+      boolean always,
+      BiPredicate<K, Supplier<LogSnapshot>> predictedToNeedLogEnd,
+      BiPredicate<K, T> resultNeedsLogEnd) {
     this.always = always;
-    this.anticipated = predictedToNeedLogEnd;
-    this.needed = resultNeedsLogEnd;
+    this.predictedToNeedLogEnd = predictedToNeedLogEnd;
+    this.resultNeedsLogEnd = resultNeedsLogEnd;
   }
 
-  /** Returns a rule that always requires a confirmation. Use it for results that the next appended record could change, such as consumer lag or the offset range of a time window. */
+  /**
+   * Returns a rule that always requires a confirmation. Use it for results that the next appended
+   * record could change, such as consumer lag or the offset range of a time window.
+   */
   public static <K, T> FreshnessRule<K, T> always() {
     return new FreshnessRule<>(true, (key, log) -> true, (key, result) -> false);
   }
 
   /**
-   * Returns a rule that never requires a confirmation. Use it for results that do not depend on the log end, or whose partitions were already confirmed
-   * earlier in the request.
+   * Returns a rule that never requires a confirmation. Use it for results that do not depend on the
+   * log end, or whose partitions were already confirmed earlier in the request.
    */
   public static <K, T> FreshnessRule<K, T> never() {
     return when((key, log) -> false, (key, result) -> false);
@@ -37,12 +42,15 @@ public final class FreshnessRule<K, T> {
   /**
    * Returns a rule that requires a confirmation only if a result depends on the log end.
    *
-   * @param predictedToNeedLogEnd predicts from the local snapshot whether a key's result depends on the log
-   *     end; if it throws, the result is assumed to depend on the log end
-   * @param resultNeedsLogEnd determines from the actual result whether the result depends on the log end. If it does and the confirmation failed, an error is returned instead of the result.
+   * @param predictedToNeedLogEnd predicts from the local snapshot whether a key's result depends on
+   *     the log end; if it throws, the result is assumed to depend on the log end
+   * @param resultNeedsLogEnd determines from the actual result whether the result depends on the
+   *     log end. If it does and the confirmation failed, an error is returned instead of the
+   *     result.
    */
   public static <K, T> FreshnessRule<K, T> when(
-      BiPredicate<K, Supplier<LogSnapshot>> predictedToNeedLogEnd, BiPredicate<K, T> resultNeedsLogEnd) {
+      BiPredicate<K, Supplier<LogSnapshot>> predictedToNeedLogEnd,
+      BiPredicate<K, T> resultNeedsLogEnd) {
     return new FreshnessRule<>(false, predictedToNeedLogEnd, resultNeedsLogEnd);
   }
 
@@ -52,13 +60,13 @@ public final class FreshnessRule<K, T> {
 
   boolean predictsNeedForLogEnd(K key, Supplier<LogSnapshot> log) {
     try {
-      return anticipated.test(key, log);
+      return predictedToNeedLogEnd.test(key, log);
     } catch (RuntimeException e) {
       return true; // The lookup itself will report the failure, or query another node or a broker.
     }
   }
 
   boolean needsLogEnd(K key, T result) {
-    return needed.test(key, result);
+    return resultNeedsLogEnd.test(key, result);
   }
 }

@@ -27,14 +27,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the {@link LogView} through which a request reads each partition. A view reads from the local replica, from a peer (another Whence node), from the brokers, or from a partial replica combined with the brokers. Not thread-safe.
+ * Creates the {@link LogView} through which a request reads each partition. A view reads from the
+ * local replica, from a peer (another Whence node), from the brokers, or from a partial replica
+ * combined with the brokers. Not thread-safe.
  */
 final class LogViews {
   private final PartitionReads reads;
   private final LookupRounds rounds;
   private final Cancellation cancellation;
   private final Map<Key, CombinedView> remoteViews = new HashMap<>();
-  private final Map<Key, RemoteSearch> leaders = new HashMap<>();
+  private final Map<Key, RemoteSearch> leaderSearches = new HashMap<>();
 
   /**
    * The reason why each partition has no local replica. A replica that is opened later in the
@@ -49,7 +51,9 @@ final class LogViews {
   private final List<LogViews> otherSources = new ArrayList<>();
 
   /**
-   * The index misses (lookups that had to read from the brokers) that were already reported, by topic. This prevents a request that runs several batches of lookups from reporting the same miss twice.
+   * The index misses (lookups that had to read from the brokers) that were already reported, by
+   * topic. This prevents a request that runs several batches of lookups from reporting the same
+   * miss twice.
    */
   private final Map<String, IndexMiss> reportedMisses = new HashMap<>();
 
@@ -73,7 +77,8 @@ final class LogViews {
   }
 
   /**
-   * Returns the views of a second source. Both sources share this request's scan budget (the limit on data read from the brokers), and their peer and broker requests are batched together.
+   * Returns the views of a second source. Both sources share this request's scan budget (the limit
+   * on data read from the brokers), and their peer and broker requests are batched together.
    */
   LogViews forOtherSource(PartitionReads other) {
     LogViews views = new LogViews(other, rounds, cancellation);
@@ -96,7 +101,9 @@ final class LogViews {
   }
 
   /**
-   * Returns a snapshot of the local replica, or null if the partition must be read elsewhere or its replica failed to catch up with the leader. Throws if the replica is unusable or exceeds the request's staleness limit.
+   * Returns a snapshot of the local replica, or null if the partition must be read elsewhere or its
+   * replica failed to catch up with the leader. Throws if the replica is unusable or exceeds the
+   * request's staleness limit.
    */
   @Nullable LogSnapshot localSnapshot(TopicPartition partition) {
     TopicReads topic = reads.topic(partition.topic());
@@ -108,12 +115,15 @@ final class LogViews {
       return null;
     }
     if (reads.hasLocalOnlyStalenessLimit()) {
-      reads.requireWithinLimit(partition, topic.stalenessMs(partitionId));
+      reads.requireWithinStalenessLimit(partition, topic.stalenessMs(partitionId));
     }
     return topic.snapshot(partitionId);
   }
 
-  /** Throws if the local replica could not be confirmed to have reached the leader's log end. Does nothing if the partition is read from a peer. */
+  /**
+   * Throws if the local replica could not be confirmed to have reached the leader's log end. Does
+   * nothing if the partition is read from a peer.
+   */
   void requireConfirmed(TopicPartition partition) {
     if (preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isEmpty()) {
       reads.requireConfirmed(partition);
@@ -142,7 +152,7 @@ final class LogViews {
     }
     WhenceException cause = missingReplicas.get(partition);
     if (cause != null) {
-      return withoutReplica(key, cause);
+      return viewWithoutReplica(key, cause);
     }
     LogSnapshot log;
     try {
@@ -153,7 +163,7 @@ final class LogViews {
         throw e;
       }
       missingReplicas.put(partition, e);
-      return withoutReplica(key, e);
+      return viewWithoutReplica(key, e);
     }
     UnreplicatedPrefix prefix = log.unreplicatedPrefix();
     if (prefix == null || !reads.canFallBack()) {
@@ -169,7 +179,7 @@ final class LogViews {
         key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
   }
 
-  private LogView withoutReplica(Key key, WhenceException cause) {
+  private LogView viewWithoutReplica(Key key, WhenceException cause) {
     Optional<LogView> peer = rounds.peers().view(reads, key.partition(), key.isolation());
     if (peer.isPresent()) {
       return peer.get();
@@ -204,7 +214,7 @@ final class LogViews {
           "only the brokers can resolve this position, and they do not support event time; use a source without"
               + " event-time");
     }
-    return leaders.computeIfAbsent(
+    return leaderSearches.computeIfAbsent(
         new Key(partition, isolation),
         key -> new RemoteSearch(open(key, null), ErrorReason.NOT_FOLLOWED, Long.MAX_VALUE));
   }
@@ -228,19 +238,20 @@ final class LogViews {
   }
 
   /**
-   * Reports this request's index misses to the source. Requests an on-demand index (local replicas that are created when queries need them) for a topic if a lookup could not complete without an index, or if the topic's lookups have
-   * repeatedly fallen back to the brokers.
+   * Reports this request's index misses to the source. Requests an on-demand index (local replicas
+   * that are created when queries need them) for a topic if a lookup could not complete without an
+   * index, or if the topic's lookups have repeatedly fallen back to the brokers.
    */
   void requestIndexes() {
     Map<String, IndexMiss> topics = new HashMap<>();
     remoteViews.forEach(
         (key, view) ->
-            view.missedFromMs()
+            view.earliestIndexMissMs()
                 .ifPresent(
                     ms ->
                         topics.merge(
                             key.partition().topic(),
-                            new IndexMiss(ms, view.neededIndex()),
+                            new IndexMiss(ms, view.requiredMissingIndex()),
                             IndexMiss::plus)));
     topics.forEach(
         (topic, miss) -> {

@@ -10,7 +10,9 @@ import io.whence.source.BrokerWait;
  * @param localOnly whether the request must not contact the brokers
  * @param maxStalenessMs the maximum time since a replica or a topic's partition list was last
  *     checked against Kafka
- * @param requestsIndexes whether the request may create or extend an on-demand index, and whether it resets that index's idle timeout. An on-demand index consists of local replicas of a topic that are created when queries need them and deleted when idle.
+ * @param requestsIndexes whether the request may create or extend an on-demand index, and whether
+ *     it resets that index's idle timeout. An on-demand index consists of local replicas of a topic
+ *     that are created when queries need them and deleted when idle.
  */
 public record LookupOptions(
     IsolationLevel isolation,

@@ -12,10 +12,10 @@ public final class LookupResults<K, T> {
   private final PartitionLookups lookups;
 
   /** The results of {@link Search#searchInMemory} by key index; null where it returned none. */
-  private final List<@Nullable T> inMemory;
+  private final List<@Nullable T> inMemoryResults;
 
   /** Returns the result of the full search, for keys that have no in-memory result. */
-  private final Function<K, T> viewResults;
+  private final Function<K, T> fullSearchResults;
 
   LookupResults(
       List<K> keys,
@@ -26,21 +26,22 @@ public final class LookupResults<K, T> {
     this.keys = keys;
     this.partitionOf = partitionOf;
     this.lookups = lookups;
-    this.inMemory = inMemoryResults;
-    this.viewResults = fullSearchResults;
+    this.inMemoryResults = inMemoryResults;
+    this.fullSearchResults = fullSearchResults;
   }
 
   /** Returns the result of the key at an index, or throws its failure. */
   public T at(int index) {
-    T result = inMemory.get(index);
-    return result == null ? viewResults.apply(keys.get(index)) : result;
+    T result = inMemoryResults.get(index);
+    return result == null ? fullSearchResults.apply(keys.get(index)) : result;
   }
 
   /**
-   * Returns a key's result, or throws its failure. This method ignores in-memory results, so use it only if the search does not implement {@link Search#searchInMemory}.
+   * Returns a key's result, or throws its failure. This method ignores in-memory results, so use it
+   * only if the search does not implement {@link Search#searchInMemory}.
    */
   public T of(K key) {
-    return viewResults.apply(key);
+    return fullSearchResults.apply(key);
   }
 
   /**
@@ -49,15 +50,18 @@ public final class LookupResults<K, T> {
    */
   public long stalenessMs(int index) {
     TopicPartition partition = partitionOf.apply(keys.get(index));
-    return inMemory.get(index) == null
+    return inMemoryResults.get(index) == null
         ? lookups.access(partition, false).stalenessMs()
         : lookups.topic(partition.topic()).stalenessMs(partition.partition());
   }
 
-  /** Returns the time since the replica that produced a successful result was last checked for records removed by compaction. See {@link PartitionAccess#compactionCheckAgeMs}. */
+  /**
+   * Returns the time since the replica that produced a successful result was last checked for
+   * records removed by compaction. See {@link PartitionAccess#compactionCheckAgeMs}.
+   */
   public long compactionCheckAgeMs(int index) {
     TopicPartition partition = partitionOf.apply(keys.get(index));
-    return inMemory.get(index) == null
+    return inMemoryResults.get(index) == null
         ? lookups.access(partition, false).compactionCheckAgeMs()
         : lookups.topic(partition.topic()).compactionCheckAgeMs(partition.partition());
   }

@@ -122,7 +122,10 @@ final class LookupRounds {
       }
     }
 
-    /** Repeats the lookups whose responses have arrived, and returns whether all lookups have finished. */
+    /**
+     * Repeats the lookups whose responses have arrived, and returns whether all lookups have
+     * finished.
+     */
     boolean resume() {
       suspended.entrySet().stream()
           .filter(entry -> entry.getValue().isReady())

@@ -40,15 +40,18 @@ public final class PartitionAccess {
     return views.view(partition, level);
   }
 
-  /** Returns a snapshot of the local replica, for a search that must not query other Whence nodes or the brokers. */
+  /**
+   * Returns a snapshot of the local replica, for a search that must not query other Whence nodes or
+   * the brokers.
+   */
   public LogSnapshot replica() {
     views.reads().requireNoFailure(partition);
     return views.reads().snapshot(partition);
   }
 
   /**
-   * Returns an object that searches the whole log on the partition leader. It is used for positions that only a broker can resolve, such
-   * as tiered storage offsets.
+   * Returns an object that searches the whole log on the partition leader. It is used for positions
+   * that only a broker can resolve, such as tiered storage offsets.
    */
   public RemoteSearch leader() {
     return views.leader(partition, isolation);
@@ -65,7 +68,10 @@ public final class PartitionAccess {
         : topic().stalenessMs(partition.partition());
   }
 
-  /** Returns the time since the replica was last checked for records removed by compaction. See {@link io.whence.source.PartitionLogs#compactionCheckAgeMs}. */
+  /**
+   * Returns the time since the replica was last checked for records removed by compaction. See
+   * {@link io.whence.source.PartitionLogs#compactionCheckAgeMs}.
+   */
   public long compactionCheckAgeMs() {
     return view().snapshot().isEmpty()
         ? views.peerCompactionCheckAgeMs(partition)

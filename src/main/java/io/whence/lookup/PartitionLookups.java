@@ -16,27 +16,40 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one request's lookups. An RPC handler supplies a list of keys (one for each lookup), a {@link FreshnessRule} and a {@link Search}. This class finds each key's partition and then performs the following steps, which are the same for every RPC:
+ * Runs one request's lookups. An RPC handler supplies a list of keys (one for each lookup), a
+ * {@link FreshnessRule} and a {@link Search}. This class finds each key's partition and then
+ * performs the following steps, which are the same for every RPC:
  *
  * <ol>
- *   <li><b>Check metadata.</b> {@link #open} refreshes each topic's ID and partition count from Kafka if the cached values are too old. From then on, the request sees one version of each topic.
- *   <li><b>Confirm the log end.</b> If a result depends on the log end, the leader reports its high watermark
- *       and the request waits for the local replica to reach it. All partitions share one round
- *       trip.
+ *   <li><b>Check metadata.</b> {@link #open} refreshes each topic's ID and partition count from
+ *       Kafka if the cached values are too old. From then on, the request sees one version of each
+ *       topic.
+ *   <li><b>Confirm the log end.</b> If a result depends on the log end, the leader reports its high
+ *       watermark and the request waits for the local replica to reach it. All partitions share one
+ *       round trip.
  *   <li><b>Search locally.</b> A search reads one snapshot of the replica. An in-memory search runs
- *       during the confirmation, and its result remains valid unless the replica changes in the meantime.
+ *       during the confirmation, and its result remains valid unless the replica changes in the
+ *       meantime.
  *   <li><b>Try peers.</b> In a Whence cluster, a partition whose local replica is missing,
  *       unhealthy or still warming up skips step 3. It is searched on another node, which confirms
  *       its own log end.
- *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the request's scan budget (its limit on data read from the brokers).
- *   <li><b>Request indexes.</b> A source that indexes topics on demand counts the lookups that needed step 5. It starts to replicate and index a topic if this happens repeatedly, or if a search could not be completed on the brokers.
+ *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the
+ *       request's scan budget (its limit on data read from the brokers).
+ *   <li><b>Request indexes.</b> A source that indexes topics on demand counts the lookups that
+ *       needed step 5. It starts to replicate and index a topic if this happens repeatedly, or if a
+ *       search could not be completed on the brokers.
  * </ol>
  *
- * <p>A search does not need to distinguish steps 3 to 5, because it reads through a {@link io.whence.resolve.LogView} that {@link LogViews} provides. When the view needs a response from a peer or broker, it queues the request and
- * throws {@link io.whence.remote.ResponsePending}. {@link LookupRounds} sends the queued requests
- * of all keys together and runs the suspended searches again from the start. No thread blocks while a response is pending.
+ * <p>A search does not need to distinguish steps 3 to 5, because it reads through a {@link
+ * io.whence.resolve.LogView} that {@link LogViews} provides. When the view needs a response from a
+ * peer or broker, it queues the request and throws {@link io.whence.remote.ResponsePending}. {@link
+ * LookupRounds} sends the queued requests of all keys together and runs the suspended searches
+ * again from the start. No thread blocks while a response is pending.
  *
- * <p>The ResolveTimestamp RPC is a special case, because it must not allocate objects for each partition. Its handler performs step 3 directly on {@link #reads}, between {@link #startConfirmation} and {@link #applyConfirmation}. For step 4, it sends its own column-oriented requests to the peers. It passes only the lookups that are still unresolved to {@link #run}.
+ * <p>The ResolveTimestamp RPC is a special case, because it must not allocate objects for each
+ * partition. Its handler performs step 3 directly on {@link #reads}, between {@link
+ * #startConfirmation} and {@link #applyConfirmation}. For step 4, it sends its own column-oriented
+ * requests to the peers. It passes only the lookups that are still unresolved to {@link #run}.
  *
  * <p>Not thread-safe.
  */
@@ -65,7 +78,7 @@ public final class PartitionLookups {
             failures -> {
               PartitionLookups lookups = onCachedMetadata(source, options);
               if (check.required()) {
-                lookups.reads.setChecked(topics, check.maxAgeMs(), failures);
+                lookups.reads.recordMetadataCheck(topics, check.maxAgeMs(), failures);
               }
               return lookups;
             });
@@ -99,7 +112,8 @@ public final class PartitionLookups {
   }
 
   /**
-   * Returns an instance for lookups on a second source. Both sources share this request's scan budget, and their peer and broker requests are batched together.
+   * Returns an instance for lookups on a second source. Both sources share this request's scan
+   * budget, and their peer and broker requests are batched together.
    */
   public PartitionLookups forOtherSource(LogSource other) {
     PartitionLookups otherLookups = onCachedMetadata(other, options);
@@ -110,7 +124,8 @@ public final class PartitionLookups {
   /** Returns an instance that uses the same confirmed snapshots but never queries peers. */
   public PartitionLookups withoutPeers() {
     PartitionLookups lookupsWithoutPeers = new PartitionLookups(reads, options);
-    lookupsWithoutPeers.views = new LogViews(reads, options.limits(), options.brokerWait(), PeerViews.NONE);
+    lookupsWithoutPeers.views =
+        new LogViews(reads, options.limits(), options.brokerWait(), PeerViews.NONE);
     return lookupsWithoutPeers;
   }
 
@@ -132,7 +147,8 @@ public final class PartitionLookups {
   }
 
   /**
-   * Runs a search for each key. Keys fail independently. Only the first call in a request confirms log ends, so the first call must include every partition that needs a confirmation.
+   * Runs a search for each key. Keys fail independently. Only the first call in a request confirms
+   * log ends, so the first call must include every partition that needs a confirmation.
    */
   public <K, T> Uni<LookupResults<K, T>> run(
       List<K> keys,
@@ -143,11 +159,16 @@ public final class PartitionLookups {
     return run.confirm()
         .chain(() -> views().resolveAll(run.searchInMemory(), run::searchInView))
         .invoke(this::requestIndexes)
-        .map(fullSearchResults -> new LookupResults<>(keys, partitionOf, this, run.inMemory, fullSearchResults));
+        .map(
+            fullSearchResults ->
+                new LookupResults<>(
+                    keys, partitionOf, this, run.inMemoryResults, fullSearchResults));
   }
 
   /**
-   * Starts confirming the log ends of the partitions that were {@linkplain TopicReads#defer deferred} until a confirmation, unless the confirmation has already started. Does not block. Call {@link #applyConfirmation} once the returned future has completed.
+   * Starts confirming the log ends of the partitions that were {@linkplain TopicReads#defer
+   * deferred} until a confirmation, unless the confirmation has already started. Does not block.
+   * Call {@link #applyConfirmation} once the returned future has completed.
    */
   public CompletableFuture<?> startConfirmation(BrokerWait wait) {
     return reads.confirmDeferred(wait);
@@ -187,7 +208,7 @@ public final class PartitionLookups {
     private final Function<K, TopicPartition> partitionOf;
     private final FreshnessRule<K, T> rule;
     private final Search<K, T> search;
-    private final List<@Nullable T> inMemory;
+    private final List<@Nullable T> inMemoryResults;
 
     Run(
         List<K> keys,
@@ -198,23 +219,23 @@ public final class PartitionLookups {
       this.partitionOf = partitionOf;
       this.rule = rule;
       this.search = search;
-      this.inMemory = new ArrayList<>(Collections.<@Nullable T>nCopies(keys.size(), null));
+      this.inMemoryResults = new ArrayList<>(Collections.<@Nullable T>nCopies(keys.size(), null));
     }
 
     Uni<Void> confirm() {
-      reads.expectSnapshots(keys.size());
+      reads.ensureSnapshotTable(keys.size());
       if (!reads.usesBrokers() || reads.hasConfirmed()) {
         return Uni.createFrom().voidItem();
       }
       for (K key : keys) {
         TopicPartition partition = partitionOf.apply(key);
-        if (rule.isAlways() || anticipates(key, partition)) {
+        if (rule.isAlways() || predictsNeedForLogEnd(key, partition)) {
           topic(partition.topic()).defer(partition.partition());
         }
       }
       CompletableFuture<?> confirmation = startConfirmation(options.brokerWait());
-      for (int i = 0; search.hasShortcut() && i < keys.size(); i++) {
-        inMemory.set(i, shortcut(keys.get(i)));
+      for (int i = 0; search.supportsInMemorySearch() && i < keys.size(); i++) {
+        inMemoryResults.set(i, trySearchInMemory(keys.get(i)));
       }
       return Uni.createFrom()
           .completionStage(confirmation)
@@ -222,32 +243,34 @@ public final class PartitionLookups {
           .replaceWithVoid();
     }
 
-    private boolean anticipates(K key, TopicPartition partition) {
+    private boolean predictsNeedForLogEnd(K key, TopicPartition partition) {
       options.brokerWait().cancellation().check();
       return rule.predictsNeedForLogEnd(key, () -> reads.snapshot(partition));
     }
 
     /**
-     * Repeats the in-memory search for missing and outdated results, and returns the keys that still need a full search through a log view.
+     * Repeats the in-memory search for missing and outdated results, and returns the keys that
+     * still need a full search through a log view.
      */
     List<K> searchInMemory() {
-      if (!search.hasShortcut()) {
+      if (!search.supportsInMemorySearch()) {
         return keys;
       }
       List<K> remaining = new ArrayList<>();
       for (int i = 0; i < keys.size(); i++) {
         TopicPartition partition = partitionOf.apply(keys.get(i));
-        if (inMemory.get(i) == null || topic(partition.topic()).isOutdated(partition.partition())) {
-          inMemory.set(i, shortcut(keys.get(i)));
+        if (inMemoryResults.get(i) == null
+            || topic(partition.topic()).isOutdated(partition.partition())) {
+          inMemoryResults.set(i, trySearchInMemory(keys.get(i)));
         }
-        if (inMemory.get(i) == null) {
+        if (inMemoryResults.get(i) == null) {
           remaining.add(keys.get(i));
         }
       }
       return remaining;
     }
 
-    private @Nullable T shortcut(K key) {
+    private @Nullable T trySearchInMemory(K key) {
       TopicPartition partition = partitionOf.apply(key);
       try {
         LogSnapshot log = views().localSnapshot(partition);
@@ -274,7 +297,7 @@ public final class PartitionLookups {
         reads.requireConfirmed(partition);
       }
       if (reads.hasLocalOnlyStalenessLimit()) {
-        reads.requireWithinLimit(partition, access.stalenessMs());
+        reads.requireWithinStalenessLimit(partition, access.stalenessMs());
       }
       return result;
     }

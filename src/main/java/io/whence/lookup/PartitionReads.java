@@ -20,32 +20,38 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's view of a source (a named set of topics, such as a Kafka cluster). All results for a partition come from the same snapshot.
+ * One request's view of a source (a named set of topics, such as a Kafka cluster). All results for
+ * a partition come from the same snapshot.
  *
- * <p>Results that depend on the log end, such as "not found", consumer lag, the offset range of a time window and the target of an offset reset, are valid only after a confirmation. A <i>confirmation</i> fetches the leader's high watermark and waits for the local replica to reach it. A partition that is waiting for a confirmation is <i>deferred</i>, and
- * results computed for it in the meantime are <i>provisional</i>. See {@link Freshness}. Not
- * thread-safe.
+ * <p>Results that depend on the log end, such as "not found", consumer lag, the offset range of a
+ * time window and the target of an offset reset, are valid only after a confirmation. A
+ * <i>confirmation</i> fetches the leader's high watermark and waits for the local replica to reach
+ * it. A partition that is waiting for a confirmation is <i>deferred</i>, and results computed for
+ * it in the meantime are <i>provisional</i>. See {@link Freshness}. Not thread-safe.
  */
 public final class PartitionReads {
 
   private final LogSource source;
   private final Freshness freshness;
 
-  /** Whether reading a topic counts as a use of its on-demand index, which keeps the index from being deleted as idle. See {@link LookupOptions#requestsIndexes}. */
-  private final boolean isQuery;
+  /**
+   * Whether reading a topic counts as a use of its on-demand index, which keeps the index from
+   * being deleted as idle. See {@link LookupOptions#requestsIndexes}.
+   */
+  private final boolean requestsIndexes;
 
   private final Map<String, TopicReads> topics = new HashMap<>();
-  private final Map<String, TopicInfo> infos = new HashMap<>();
+  private final Map<String, TopicInfo> topicInfos = new HashMap<>();
 
   /** The topics whose metadata was required to be at most {@link #checkedAgeMs} old. */
   private Set<String> checkedTopics = Set.of();
 
   private long checkedAgeMs;
-  private Map<String, WhenceException> checkFailures = Map.of();
+  private Map<String, WhenceException> metadataCheckFailures = Map.of();
 
   private @Nullable TopicReads lastTopic;
   private int deferredCount;
-  private boolean hasOutdated;
+  private boolean hasOutdatedPartitions;
 
   /** The confirmation that was started. It is reset to null when another partition is deferred. */
   private @Nullable CompletableFuture<Map<TopicPartition, WhenceException>> confirmation;
@@ -54,15 +60,16 @@ public final class PartitionReads {
   private @Nullable SnapshotTable snapshots;
 
   /** The partitions whose log end could not be confirmed; null before the confirmation. */
-  private @Nullable Map<TopicPartition, WhenceException> unconfirmed;
+  private @Nullable Map<TopicPartition, WhenceException> confirmationFailures;
 
   public PartitionReads(LogSource source) {
     this(source, false, LookupOptions.ANY_STALENESS, false);
   }
 
-  PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs, boolean requestsIndexes) {
+  PartitionReads(
+      LogSource source, boolean localOnly, long maxStalenessMs, boolean requestsIndexes) {
     this.source = source;
-    this.isQuery = requestsIndexes;
+    this.requestsIndexes = requestsIndexes;
     this.freshness = Freshness.of(source, localOnly, maxStalenessMs);
   }
 
@@ -70,70 +77,79 @@ public final class PartitionReads {
     return source;
   }
 
-  /** Returns whether the source replicates a Kafka cluster and the request allows contacting that cluster's brokers. */
+  /**
+   * Returns whether the source replicates a Kafka cluster and the request allows contacting that
+   * cluster's brokers.
+   */
   public boolean usesBrokers() {
     return freshness.usesBrokers();
   }
 
-  /** Clears {@code table}, sizes it for {@code count} snapshots, and uses it for this request's snapshots from now on. Snapshots that were taken earlier are discarded. */
+  /**
+   * Clears {@code table}, sizes it for {@code count} snapshots, and uses it for this request's
+   * snapshots from now on. Snapshots that were taken earlier are discarded.
+   */
   public void useTable(SnapshotTable table, int count) {
     table.reset(count);
     snapshots = table;
   }
 
   /** Creates a snapshot table for {@code count} entries, unless the request already has one. */
-  void expectSnapshots(int count) {
+  void ensureSnapshotTable(int count) {
     if (snapshots == null) {
       useTable(new SnapshotTable(), count);
     }
   }
 
   SnapshotTable table() {
-    expectSnapshots(1);
+    ensureSnapshotTable(1);
     return Objects.requireNonNull(snapshots);
   }
 
   /** Records the outcome of a required {@link io.whence.source.MetadataCheck}. */
-  void setChecked(
+  void recordMetadataCheck(
       Collection<String> topicNames, long maxAgeMs, Map<String, WhenceException> failures) {
     checkedTopics = Set.copyOf(topicNames);
     checkedAgeMs = maxAgeMs;
-    checkFailures = failures;
+    metadataCheckFailures = failures;
   }
 
-  @Nullable WhenceException checkFailure(String topic) {
-    return checkFailures.get(topic);
+  @Nullable WhenceException metadataCheckFailure(String topic) {
+    return metadataCheckFailures.get(topic);
   }
 
   /** Returns an upper bound for the age of a topic's metadata when the request arrived. */
   long checkedAgeMs(String topic) {
-    return checkedTopics.contains(topic) && !checkFailures.containsKey(topic)
+    return checkedTopics.contains(topic) && !metadataCheckFailures.containsKey(topic)
         ? checkedAgeMs
         : Long.MAX_VALUE;
   }
 
   /** Returns a topic's metadata as first seen by this request, or throws {@code UNKNOWN_TOPIC}. */
   public TopicInfo info(String topic) {
-    TopicInfo info = infos.get(topic);
+    TopicInfo info = topicInfos.get(topic);
     if (info == null) {
       info = source.topic(topic);
       if (topics.containsKey(topic)) {
         // The topic must not have been recreated since its logs were read.
         topic(topic).requireValid();
       }
-      infos.put(topic, info);
+      topicInfos.put(topic, info);
     }
     return info;
   }
 
-  /** Returns a topic's logs. If the topic does not exist, the error is thrown only when a partition is read. */
+  /**
+   * Returns a topic's logs. If the topic does not exist, the error is thrown only when a partition
+   * is read.
+   */
   public TopicReads topic(String name) {
     TopicReads found = lastTopic;
     if (found == null || !found.name().equals(name)) {
       found =
           topics.computeIfAbsent(name, key -> new TopicReads(this, freshness, key, topics.size()));
       lastTopic = found;
-      if (isQuery) {
+      if (requestsIndexes) {
         source.recordQuery(name, !usesBrokers());
       }
     }
@@ -157,7 +173,8 @@ public final class PartitionReads {
 
   /**
    * Returns whether a read that failed on the replica should be retried on a peer (another Whence
-   * node) or broker. A source that indexes event time (a time inside the record's key, value or header) cannot fall back to the brokers, but can still use peers.
+   * node) or broker. A source that indexes event time (a time inside the record's key, value or
+   * header) cannot fall back to the brokers, but can still use peers.
    */
   public boolean canFallBack(RuntimeException localFailure) {
     return lacksReplica(localFailure)
@@ -179,26 +196,32 @@ public final class PartitionReads {
         };
   }
 
-  /** Throws if the confirmation found no usable replica, even if a replica has caught up since then. */
+  /**
+   * Throws if the confirmation found no usable replica, even if a replica has caught up since then.
+   */
   void requireReplica(TopicPartition partition) {
-    WhenceException failure = unconfirmed == null ? null : unconfirmed.get(partition);
+    WhenceException failure =
+        confirmationFailures == null ? null : confirmationFailures.get(partition);
     if (failure != null && canFallBack(failure)) {
       throw failure;
     }
   }
 
   public boolean hasConfirmed() {
-    return unconfirmed != null;
+    return confirmationFailures != null;
   }
 
   /** Returns whether a partition's confirmation has failed. */
   boolean hasFailed(TopicPartition partition) {
-    return unconfirmed != null && !unconfirmed.isEmpty() && unconfirmed.containsKey(partition);
+    return confirmationFailures != null
+        && !confirmationFailures.isEmpty()
+        && confirmationFailures.containsKey(partition);
   }
 
   /** Throws if a partition's confirmation has failed for any reason. */
   void requireNoFailure(TopicPartition partition) {
-    WhenceException failure = unconfirmed == null ? null : unconfirmed.get(partition);
+    WhenceException failure =
+        confirmationFailures == null ? null : confirmationFailures.get(partition);
     if (failure != null) {
       throw failure;
     }
@@ -222,10 +245,11 @@ public final class PartitionReads {
     }
     TopicReads topic = topic(partition.topic());
     int partitionId = partition.partition();
-    if (unconfirmed == null || (partitionId < topic.count() && !topic.isDeferred(partitionId))) {
+    if (confirmationFailures == null
+        || (partitionId < topic.count() && !topic.isDeferred(partitionId))) {
       throw new IllegalStateException("the log end of " + partition + " was not confirmed");
     }
-    WhenceException failure = unconfirmed.get(partition);
+    WhenceException failure = confirmationFailures.get(partition);
     if (failure != null && !canFallBack(failure)) {
       throw failure;
     }
@@ -236,13 +260,16 @@ public final class PartitionReads {
     return !usesBrokers() && freshness.maxStalenessMs() != LookupOptions.ANY_STALENESS;
   }
 
-  void requireWithinLimit(TopicPartition partition, long stalenessMs) {
-    freshness.requireWithinLimit(partition.topic(), partition.partition(), stalenessMs);
+  void requireWithinStalenessLimit(TopicPartition partition, long stalenessMs) {
+    freshness.requireWithinStalenessLimit(partition.topic(), partition.partition(), stalenessMs);
   }
 
-  /** Returns the maximum staleness at which a record that was found needs no confirmation, or -1 if a result for this position always needs a confirmation. */
-  public long maxFreshMs(Position position) {
-    return freshness.maxFreshMs(position);
+  /**
+   * Returns the maximum staleness at which a record that was found needs no confirmation, or -1 if
+   * a result for this position always needs a confirmation.
+   */
+  public long maxStalenessWithoutConfirmationMs(Position position) {
+    return freshness.maxStalenessWithoutConfirmationMs(position);
   }
 
   /**
@@ -255,13 +282,13 @@ public final class PartitionReads {
     return warming;
   }
 
-  void countDeferred() {
+  void onPartitionDeferred() {
     deferredCount++;
     confirmation = null;
   }
 
-  void noteOutdated() {
-    hasOutdated = true;
+  void markHasOutdatedPartitions() {
+    hasOutdatedPartitions = true;
   }
 
   /**
@@ -269,7 +296,7 @@ public final class PartitionReads {
    * confirmed.
    */
   public boolean awaitsConfirmation() {
-    return deferredCount > 0 && unconfirmed == null;
+    return deferredCount > 0 && confirmationFailures == null;
   }
 
   public int deferredCount() {
@@ -278,7 +305,7 @@ public final class PartitionReads {
 
   /** Returns whether every deferred partition has provisional results. */
   public boolean hasProvisionalResults() {
-    return !hasOutdated;
+    return !hasOutdatedPartitions;
   }
 
   /** Returns whether the confirmation has started for all deferred partitions. */
@@ -294,7 +321,7 @@ public final class PartitionReads {
   CompletableFuture<?> confirmDeferred(BrokerWait wait) {
     if (confirmation == null) {
       PartitionsByTopic partitions = new PartitionsByTopic();
-      topics.values().forEach(topic -> topic.listDeferred(partitions));
+      topics.values().forEach(topic -> topic.addDeferredTo(partitions));
       confirmation = source.catchUp(partitions, wait).subscribeAsCompletionStage();
     }
     return confirmation;
@@ -303,11 +330,11 @@ public final class PartitionReads {
   /** See {@link PartitionLookups#applyConfirmation}. */
   boolean applyConfirmation() {
     try {
-      unconfirmed = Objects.requireNonNull(confirmation, "a confirmation").join();
+      confirmationFailures = Objects.requireNonNull(confirmation, "a confirmation").join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
-    for (TopicPartition failed : unconfirmed.keySet()) {
+    for (TopicPartition failed : confirmationFailures.keySet()) {
       topic(failed.topic()).deferWithoutResult(failed.partition());
     }
     boolean unchanged = true;
@@ -331,12 +358,12 @@ public final class PartitionReads {
   public boolean isFresh(
       TopicReads topic, int partition, Position position, Outcome outcome, long stalenessMs) {
     if (!freshness.needsConfirmation(position, outcome, stalenessMs)) {
-      freshness.requireWithinLimit(topic.name(), partition, stalenessMs);
+      freshness.requireWithinStalenessLimit(topic.name(), partition, stalenessMs);
       return true;
     }
-    if (unconfirmed != null && !unconfirmed.isEmpty()) {
+    if (confirmationFailures != null && !confirmationFailures.isEmpty()) {
       requireNoFailure(new TopicPartition(topic.name(), partition));
     }
-    return unconfirmed != null;
+    return confirmationFailures != null;
   }
 }

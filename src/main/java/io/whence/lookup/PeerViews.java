@@ -10,7 +10,8 @@ import io.whence.source.PartitionLogs;
 import java.util.Optional;
 
 /**
- * Gives one request access to the replicas on peers (the other nodes of a Whence cluster). The default methods provide the behavior of a node that has no peers. Not thread-safe.
+ * Gives one request access to the replicas on peers (the other nodes of a Whence cluster). The
+ * default methods provide the behavior of a node that has no peers. Not thread-safe.
  */
 public interface PeerViews {
   PeerViews NONE = new PeerViews() {};
@@ -25,7 +26,10 @@ public interface PeerViews {
     return Optional.empty();
   }
 
-  /** Returns the time since the peer's replica was last checked for records removed by compaction, as reported by the peer. See {@link PartitionLogs#compactionCheckAgeMs}. */
+  /**
+   * Returns the time since the peer's replica was last checked for records removed by compaction,
+   * as reported by the peer. See {@link PartitionLogs#compactionCheckAgeMs}.
+   */
   default long compactionCheckAgeMs(PartitionReads reads, TopicPartition partition) {
     return PartitionLogs.NO_AGE;
   }
@@ -39,13 +43,17 @@ public interface PeerViews {
   }
 
   /**
-   * Checks whether a peer has lost a snapshot that this request has already read from. Peers retain these snapshots so that the request's results are consistent. If a snapshot was lost, discards all views and returns true, so that the caller can repeat its lookups with new views.
+   * Checks whether a peer has lost a snapshot that this request has already read from. Peers retain
+   * these snapshots so that the request's results are consistent. If a snapshot was lost, discards
+   * all views and returns true, so that the caller can repeat its lookups with new views.
    */
-  default boolean restartIfLost() {
+  default boolean resetIfSnapshotLost() {
     return false;
   }
 
-  /** Requests that every node index a topic from the given time. See {@link LogSource#requestIndex}. */
+  /**
+   * Requests that every node index a topic from the given time. See {@link LogSource#requestIndex}.
+   */
   default void requestIndex(LogSource source, String topic, long fromMs) {
     source.requestIndex(topic, fromMs);
   }

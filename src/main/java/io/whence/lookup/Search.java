@@ -4,9 +4,9 @@ import io.whence.log.LogSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs one lookup in a partition. The key identifies the lookup within its request. A search that needs a remote response is aborted
- * and rerun from the start when the response arrives, so it must have no side effects and must let
- * {@link io.whence.remote.ResponsePending} propagate.
+ * Performs one lookup in a partition. The key identifies the lookup within its request. A search
+ * that needs a remote response is aborted and rerun from the start when the response arrives, so it
+ * must have no side effects and must let {@link io.whence.remote.ResponsePending} propagate.
  */
 @FunctionalInterface
 public interface Search<K, T> {
@@ -22,7 +22,7 @@ public interface Search<K, T> {
   }
 
   /** Returns whether {@link #searchInMemory} is implemented. */
-  default boolean hasShortcut() {
+  default boolean supportsInMemorySearch() {
     return false;
   }
 }

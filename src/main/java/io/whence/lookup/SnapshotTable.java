@@ -5,17 +5,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reusable open-addressing hash table that holds one request's log snapshots, keyed by topic and partition. Its size
- * depends on the number of partitions requested, not on the topics' partition counts. Not
- * thread-safe.
+ * A reusable open-addressing hash table that holds one request's log snapshots, keyed by topic and
+ * partition. Its size depends on the number of partitions requested, not on the topics' partition
+ * counts. Not thread-safe.
  */
 public final class SnapshotTable {
   private static final int MAX_RETAINED_SLOTS = 1 << 16;
 
   /** The Fibonacci hashing multiplier, which spreads consecutive keys across the table. */
-  private static final long SPREAD = 0x9E3779B97F4A7C15L;
+  private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
-  private static final int TOPIC_SPACING = (int) (SPREAD >>> 32);
+  private static final int TOPIC_HASH_MULTIPLIER = (int) (HASH_MULTIPLIER >>> 32);
 
   private long[] keys = new long[0];
   private @Nullable LogSnapshot[] values = new LogSnapshot[0];
@@ -63,9 +63,9 @@ public final class SnapshotTable {
 
   /** Uses double hashing. Consecutive partitions get consecutive slots unless they collide. */
   private int slot(long key) {
-    int slot = ((int) key + (int) (key >>> 32) * TOPIC_SPACING) & (slots - 1);
+    int slot = ((int) key + (int) (key >>> 32) * TOPIC_HASH_MULTIPLIER) & (slots - 1);
     while (keys[slot] != key && keys[slot] != 0) {
-      slot = (slot + ((int) ((key * SPREAD) >>> 32) | 1)) & (slots - 1);
+      slot = (slot + ((int) ((key * HASH_MULTIPLIER) >>> 32) | 1)) & (slots - 1);
     }
     return slot;
   }
@@ -79,12 +79,18 @@ public final class SnapshotTable {
     return stalenessMs[slot];
   }
 
-  /** Stores a snapshot's staleness (the time since its replica was last known to be in sync with the leader). Call this method before {@link #set}, which may resize the table and change the slot. */
+  /**
+   * Stores a snapshot's staleness (the time since its replica was last known to be in sync with the
+   * leader). Call this method before {@link #set}, which may resize the table and change the slot.
+   */
   void setStalenessMs(int slot, long ms) {
     stalenessMs[slot] = ms;
   }
 
-  /** Stores a snapshot, or removes it if null. The table may be resized, so slot numbers obtained earlier become invalid. */
+  /**
+   * Stores a snapshot, or removes it if null. The table may be resized, so slot numbers obtained
+   * earlier become invalid.
+   */
   void set(int slot, int topic, int partition, @Nullable LogSnapshot snapshot) {
     boolean added = keys[slot] == 0;
     keys[slot] = key(topic, partition);

@@ -17,25 +17,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request's view of one topic (see {@link PartitionReads}). Partitions are read by number,
- * without allocation. A partition is <i>deferred</i> if its result must wait for a confirmation. A <i>confirmation</i> fetches the leader's log end offset and waits for the local replica to reach that offset. <i>Staleness</i> is the time since the last confirmation. Not thread-safe.
+ * without allocation. A partition is <i>deferred</i> if its result must wait for a confirmation. A
+ * <i>confirmation</i> fetches the leader's log end offset and waits for the local replica to reach
+ * that offset. <i>Staleness</i> is the time since the last confirmation. Not thread-safe.
  */
 public final class TopicReads {
   private final PartitionReads request;
   private final Freshness freshness;
   private final long sourceStalenessMs;
   private final String name;
-  private final int number;
+  private final int topicIndex;
   private @Nullable PartitionLogs logs;
   private @Nullable WhenceException failure;
   private int count;
 
   private @Nullable DeferredPartitions deferred;
 
-  TopicReads(PartitionReads request, Freshness freshness, String name, int number) {
+  TopicReads(PartitionReads request, Freshness freshness, String name, int topicIndex) {
     this.request = request;
     this.freshness = freshness;
     this.sourceStalenessMs = freshness.sourceStalenessMs();
-    this.number = number;
+    this.topicIndex = topicIndex;
     this.name = name;
     try {
       logs = request.source().logs(name).asOfNow();
@@ -53,7 +55,10 @@ public final class TopicReads {
     }
   }
 
-  /** Returns the time since Kafka last reported the topic's partition count. See {@link PartitionLogs#partitionListAgeMs}. */
+  /**
+   * Returns the time since Kafka last reported the topic's partition count. See {@link
+   * PartitionLogs#partitionListAgeMs}.
+   */
   public long partitionListAgeMs() {
     return logs == null
         ? PartitionLogs.NO_AGE
@@ -85,11 +90,11 @@ public final class TopicReads {
 
   /** Throws unless the partition list is recent enough for a query of the whole topic. */
   public void requireFreshPartitionList() {
-    WhenceException metadataFailure = request.checkFailure(name);
+    WhenceException metadataFailure = request.metadataCheckFailure(name);
     if (metadataFailure != null) {
       throw metadataFailure;
     }
-    freshness.requireListWithinLimit(name, partitionListAgeMs());
+    freshness.requireFreshPartitionList(name, partitionListAgeMs());
   }
 
   /** See {@link PartitionLogs#compactionCheckAgeMs}. */
@@ -111,9 +116,11 @@ public final class TopicReads {
   }
 
   /**
-   * Returns how many partitions a query counts towards the request's partition limit. {@code requestedCount} is the number of partitions that the query names, or 0 if it queries the whole topic. An unknown topic counts as one partition.
+   * Returns how many partitions a query counts towards the request's partition limit. {@code
+   * requestedCount} is the number of partitions that the query names, or 0 if it queries the whole
+   * topic. An unknown topic counts as one partition.
    */
-  public int cost(int requestedCount) {
+  public int queriedPartitionCount(int requestedCount) {
     if (requestedCount > 0) {
       return requestedCount;
     }
@@ -128,11 +135,13 @@ public final class TopicReads {
   }
 
   /**
-   * Validates a query against the topic's metadata. Throws for errors that affect the whole query, such as an unexpected partition count.
+   * Validates a query against the topic's metadata. Throws for errors that affect the whole query,
+   * such as an unexpected partition count.
    *
-   * @return the partition count; empty if the topic is unavailable, in which case the error is reported separately for each requested partition
+   * @return the partition count; empty if the topic is unavailable, in which case the error is
+   *     reported separately for each requested partition
    */
-  public OptionalInt check(int requestedCount, boolean expectsCount, int expectedCount) {
+  public OptionalInt validateQuery(int requestedCount, boolean expectsCount, int expectedCount) {
     if (failure != null) {
       if (requestedCount == 0) {
         throw failure;
@@ -168,7 +177,7 @@ public final class TopicReads {
       deferred = new DeferredPartitions();
     }
     if (deferred.add(partition)) {
-      request.countDeferred();
+      request.onPartitionDeferred();
     }
     return true;
   }
@@ -181,23 +190,25 @@ public final class TopicReads {
     boolean exists = defer(partition);
     if (exists) {
       Objects.requireNonNull(deferred).markOutdated(partition);
-      request.noteOutdated();
+      request.markHasOutdatedPartitions();
     }
     return exists;
   }
 
   /**
-   * Defers the partitions whose lookup is likely to need a confirmation. The loop body is deliberately small, so that the CPU can fetch the data of several partitions from memory in parallel.
+   * Defers the partitions whose lookup is likely to need a confirmation. The loop body is
+   * deliberately small, so that the CPU can fetch the data of several partitions from memory in
+   * parallel.
    */
   public void deferIfConfirmationLikely(
       int[] partitions, int length, Position position, IsolationLevel isolation) {
     PartitionLogs topicLogs = logs;
-    long maxFreshMs = freshness.maxFreshMs(position);
+    long maxFreshMs = freshness.maxStalenessWithoutConfirmationMs(position);
     for (int i = 0; topicLogs != null && i < length; i++) {
       LogSnapshot log = maxFreshMs < 0 ? null : topicLogs.peek(partitions[i]);
       if (log == null
           || (position instanceof Position.AtOrAfter after
-              && log.mayBeOutsideIndex(after.targetTimestampMs(), isolation))
+              && log.mayNeedUnreplicatedRecords(after.targetTimestampMs(), isolation))
           || (maxFreshMs != LookupOptions.ANY_STALENESS
               && topicLogs.stalenessMs(partitions[i], sourceStalenessMs) > maxFreshMs)) {
         defer(partitions[i]);
@@ -214,7 +225,10 @@ public final class TopicReads {
     return name;
   }
 
-  /** Returns whether other Whence nodes should be tried before the local replica, because the replica is unhealthy or this node is still loading its replicas. */
+  /**
+   * Returns whether other Whence nodes should be tried before the local replica, because the
+   * replica is unhealthy or this node is still loading its replicas.
+   */
   public boolean prefersPeers(int partition) {
     return freshness.usesBrokers()
         && partition < count
@@ -236,13 +250,16 @@ public final class TopicReads {
     return deferred != null && deferred.isOutdated(partition);
   }
 
-  void listDeferred(PartitionsByTopic partitions) {
+  void addDeferredTo(PartitionsByTopic partitions) {
     if (deferred != null) {
       partitions.put(name, deferred.toArray());
     }
   }
 
-  /** Discards the snapshots of deferred partitions that changed during the confirmation. Returns whether all snapshots are still current, with a staleness of 0. */
+  /**
+   * Discards the snapshots of deferred partitions that changed during the confirmation. Returns
+   * whether all snapshots are still current, with a staleness of 0.
+   */
   boolean refreshDeferred() {
     DeferredPartitions partitions = deferred;
     if (partitions == null) {
@@ -254,10 +271,10 @@ public final class TopicReads {
     SnapshotTable table = request.table();
     boolean unchanged = true;
     for (int partition : partitions.toArray()) {
-      int slot = table.slot(number, partition);
+      int slot = table.slot(topicIndex, partition);
       if (partitions.isOutdated(partition) || !isCurrent(table, slot, partition)) {
         partitions.markOutdated(partition);
-        table.set(slot, number, partition, null);
+        table.set(slot, topicIndex, partition, null);
         unchanged = false;
       } else {
         unchanged &= table.stalenessMs(slot) == 0;
@@ -279,26 +296,28 @@ public final class TopicReads {
 
   public LogSnapshot snapshot(int partition) {
     SnapshotTable table = request.table();
-    int slot = table.slot(number, partition);
+    int slot = table.slot(topicIndex, partition);
     LogSnapshot snapshot = table.get(slot);
     if (snapshot == null) {
       table.setStalenessMs(slot, currentStalenessMs(partition));
       snapshot = currentSnapshot(partition);
-      table.set(slot, number, partition, snapshot);
+      table.set(slot, topicIndex, partition, snapshot);
     }
     return snapshot;
   }
 
   /**
-   * Takes a snapshot without storing it. Use this method only if the request looks up the partition once. Call {@link
-   * #currentStalenessMs} first, so that the snapshot is at least as fresh as reported.
+   * Takes a snapshot without storing it. Use this method only if the request looks up the partition
+   * once. Call {@link #currentStalenessMs} first, so that the snapshot is at least as fresh as
+   * reported.
    */
   public LogSnapshot currentSnapshot(int partition) {
     return logs().snapshot(partition);
   }
 
   /**
-   * If {@link #snapshot} rejects a partition's replica as too stale, returns the replica's last snapshot anyway. Otherwise returns null.
+   * If {@link #snapshot} rejects a partition's replica as too stale, returns the replica's last
+   * snapshot anyway. Otherwise returns null.
    */
   public @Nullable LogSnapshot expiredSnapshot(int partition) {
     if (partition >= count || !isLocal(partition)) {
@@ -319,17 +338,17 @@ public final class TopicReads {
   /** Returns the staleness of the partition's {@link #snapshot}. */
   public long stalenessMs(int partition) {
     SnapshotTable table = request.table();
-    int slot = table.slot(number, partition);
+    int slot = table.slot(topicIndex, partition);
     if (table.get(slot) == null) {
       snapshot(partition);
-      slot = table.slot(number, partition);
+      slot = table.slot(topicIndex, partition);
     }
     return table.stalenessMs(slot);
   }
 
   void discard(int partition) {
     SnapshotTable table = request.table();
-    table.set(table.slot(number, partition), number, partition, null);
+    table.set(table.slot(topicIndex, partition), topicIndex, partition, null);
   }
 
   private PartitionLogs logs() {

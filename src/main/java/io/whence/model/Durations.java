@@ -11,7 +11,8 @@ public final class Durations {
 
   /**
    * Formats a duration in the largest unit that represents it exactly (7d, 90s, 1500ms). Falls back
-   * to ISO 8601 for sub-millisecond precision and for very large durations that are not a whole number of seconds.
+   * to ISO 8601 for sub-millisecond precision and for very large durations that are not a whole
+   * number of seconds.
    */
   public static String format(Duration duration) {
     long seconds = duration.getSeconds();

@@ -7,7 +7,8 @@ public enum Origin {
   /** Index data in memory and records read from the log. */
   LOG_SCAN,
   /**
-   * A Kafka broker. Unlike results from the index, results from a broker are not guaranteed to be exact.
+   * A Kafka broker. Unlike results from the index, results from a broker are not guaranteed to be
+   * exact.
    */
   BROKER,
   /** The replica on another Whence node. */

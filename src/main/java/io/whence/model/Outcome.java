@@ -1,6 +1,9 @@
 package io.whence.model;
 
-/** The outcome of a lookup in one partition. A record is <i>visible</i> if a consumer with the requested isolation level would receive it. Failures are reported as exceptions, not as outcomes. */
+/**
+ * The outcome of a lookup in one partition. A record is <i>visible</i> if a consumer with the
+ * requested isolation level would receive it. Failures are reported as exceptions, not as outcomes.
+ */
 public enum Outcome {
   /** The lookup found a match. */
   FOUND,

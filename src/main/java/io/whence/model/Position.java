@@ -2,7 +2,8 @@ package io.whence.model;
 
 /**
  * A position in a log, given as a timestamp or as a named position such as earliest or latest.
- * Timestamps are epoch milliseconds. A record is <i>visible</i> if a consumer with the requested isolation level would receive it.
+ * Timestamps are epoch milliseconds. A record is <i>visible</i> if a consumer with the requested
+ * isolation level would receive it.
  */
 public sealed interface Position {
 
@@ -27,6 +28,9 @@ public sealed interface Position {
   /** The visible record with the largest timestamp; the lowest offset on ties. */
   record MaxTimestamp() implements Position {}
 
-  /** A tiered storage offset, such as the earliest local offset, identified by the special negative timestamp that requests it in ListOffsets. */
+  /**
+   * A tiered storage offset, such as the earliest local offset, identified by the special negative
+   * timestamp that requests it in ListOffsets.
+   */
   record Tiered(long sentinel) implements Position {}
 }

@@ -6,12 +6,13 @@ package io.whence.model;
  * @param recordCount the number of visible records
  * @param future records with a timestamp after the current time
  * @param missing records without a timestamp
- * @param disordered records with a timestamp lower than that of an earlier record
- * @param maxDisorderMs the largest amount by which a record's timestamp is lower than that of an earlier record; 0 if all records are in order
+ * @param outOfOrder records with a timestamp lower than that of an earlier record
+ * @param maxOutOfOrderMs the largest amount by which a record's timestamp is lower than that of an
+ *     earlier record; 0 if all records are in order
  */
 public record TimestampSurvey(
     long recordCount,
     UnusualRecords future,
     UnusualRecords missing,
-    UnusualRecords disordered,
-    long maxDisorderMs) {}
+    UnusualRecords outOfOrder,
+    long maxOutOfOrderMs) {}

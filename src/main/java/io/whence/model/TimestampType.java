@@ -6,6 +6,9 @@ public enum TimestampType {
   CREATE_TIME,
   /** Set by the leader when it appended the batch. */
   LOG_APPEND_TIME,
-  /** The timestamp type was not reported along with the record. This value is never stored in a batch. */
+  /**
+   * The timestamp type was not reported along with the record. This value is never stored in a
+   * batch.
+   */
   UNKNOWN
 }

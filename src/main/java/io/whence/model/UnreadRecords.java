@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  *     or it is unknown
  */
 public record UnreadRecords(long recordCount, @Nullable RecordStamp first, long maxTimestampMs) {
-  /** The value of {@code recordCount} if counting the records would fetch more bytes from the broker than the request allows. */
+  /**
+   * The value of {@code recordCount} if counting the records would fetch more bytes from the broker
+   * than the request allows.
+   */
   public static final long UNCOUNTED = -1;
 
   /** The result when no records were fetched, so that even the first record is unknown. */
@@ -26,7 +29,8 @@ public record UnreadRecords(long recordCount, @Nullable RecordStamp first, long 
    */
   public UnreadRecords {
     if (recordCount != UNCOUNTED && (recordCount < 0 || (recordCount == 0) != (first == null))) {
-      throw new IllegalArgumentException("record count " + recordCount + " is inconsistent with first record " + first);
+      throw new IllegalArgumentException(
+          "record count " + recordCount + " is inconsistent with first record " + first);
     }
   }
 

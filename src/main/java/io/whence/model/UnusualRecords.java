@@ -4,7 +4,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the records that have one kind of timestamp anomaly, such as a missing or future timestamp. Immutable.
+ * Summarizes the records that have one kind of timestamp anomaly, such as a missing or future
+ * timestamp. Immutable.
  *
  * @param firstOrNull the record with the lowest offset; null if there is none
  * @param lastOrNull the record with the highest offset; null if there is none
@@ -17,7 +18,13 @@ public record UnusualRecords(
     if (count < 0
         || (count == 0) != (firstOrNull == null)
         || (count == 0) != (lastOrNull == null)) {
-      throw new IllegalArgumentException("count " + count + " is inconsistent with first record " + firstOrNull + " and last record " + lastOrNull);
+      throw new IllegalArgumentException(
+          "count "
+              + count
+              + " is inconsistent with first record "
+              + firstOrNull
+              + " and last record "
+              + lastOrNull);
     }
   }
 

@@ -8,10 +8,15 @@ import org.jspecify.annotations.Nullable;
  * An error that is reported to the client: a reason, a readable message and key-value metadata.
  * Immutable.
  *
- * <p>The exception has a stack trace only if it has a cause. Most instances report an invalid request, and omitting the stack trace ensures that rejecting a request costs no more than serving one.
+ * <p>The exception has a stack trace only if it has a cause. Most instances report an invalid
+ * request, and omitting the stack trace ensures that rejecting a request costs no more than serving
+ * one.
  */
 public final class WhenceException extends RuntimeException {
-  /** The metadata key whose value is {@link #UNKNOWN} if the requested change may have been applied despite the error. */
+  /**
+   * The metadata key whose value is {@link #UNKNOWN} if the requested change may have been applied
+   * despite the error.
+   */
   public static final String OUTCOME = "outcome";
 
   /** The {@link #OUTCOME} of a change that was neither confirmed nor rejected. */

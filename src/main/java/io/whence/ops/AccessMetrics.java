@@ -18,7 +18,7 @@ public class AccessMetrics {
   }
 
   /** Registers the gauges. */
-  public void watch(BooleanSupplier reloadFailing, DoubleSupplier failingIssuers) {
+  public void registerGauges(BooleanSupplier reloadFailing, DoubleSupplier failingIssuers) {
     AccessMetric.POLICY_RELOAD_FAILING.gauge(registry, () -> reloadFailing.getAsBoolean() ? 1 : 0);
     AccessMetric.FAILING_ISSUERS.gauge(registry, failingIssuers);
   }

@@ -17,7 +17,8 @@ import java.util.function.IntSupplier;
 @Singleton
 public class CallMetrics implements CallListener {
   /**
-   * The {@code rpc} label of every method that is not in {@link #RPCS}. Clients can send arbitrary method names, so using those names as labels would create an unbounded number of time series.
+   * The {@code rpc} label of every method that is not in {@link #RPCS}. Clients can send arbitrary
+   * method names, so using those names as labels would create an unbounded number of time series.
    */
   static final String OTHER = "other";
 
@@ -121,8 +122,8 @@ public class CallMetrics implements CallListener {
   }
 
   /** Records a finished call with the status that its client received. */
-  public void ended(String rpc, String status, long nanos) {
-    meters(rpc).ended(status, nanos);
+  public void recordCompletedCall(String rpc, String status, long nanos) {
+    meters(rpc).recordCompletedCall(status, nanos);
   }
 
   @Override
@@ -152,7 +153,7 @@ public class CallMetrics implements CallListener {
 
   @Override
   public void onOverload(String rpc) {
-    meters(rpc).overload();
+    meters(rpc).recordOverload();
   }
 
   @Override
@@ -162,22 +163,22 @@ public class CallMetrics implements CallListener {
 
   @Override
   public void onFault(String rpc) {
-    meters(rpc).fault();
+    meters(rpc).recordInternalError();
   }
 
   /** Registers a worker pool's gauges under the {@code lane} label. */
-  public void watchWorkers(
+  public void registerWorkerGauges(
       String pool, IntSupplier queueDepth, IntSupplier busy, IntSupplier callsInFlight) {
     CallMetric.WORKERS_QUEUE_DEPTH.gauge(registry, queueDepth::getAsInt, pool);
     CallMetric.WORKERS_BUSY.gauge(registry, busy::getAsInt, pool);
     CallMetric.CALLS_IN_FLIGHT.gauge(registry, callsInFlight::getAsInt, pool);
   }
 
-  public void watchStreams(IntSupplier streams) {
+  public void registerStreamGauge(IntSupplier streams) {
     CallMetric.STREAMS.gauge(registry, streams::getAsInt);
   }
 
-  public void watchWatches(IntSupplier watches, IntSupplier partitions) {
+  public void registerWatchGauges(IntSupplier watches, IntSupplier partitions) {
     CallMetric.WATCHES.gauge(registry, watches::getAsInt);
     CallMetric.WATCHED_PARTITIONS.gauge(registry, partitions::getAsInt);
   }

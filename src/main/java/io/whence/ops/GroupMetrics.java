@@ -36,7 +36,7 @@ public class GroupMetrics {
   }
 
   /** Counts offsets deleted on expiry. */
-  public void expired(int offsetCount) {
+  public void recordExpiredOffsets(int offsetCount) {
     if (offsetCount > 0) {
       expiredOffsets.increment(offsetCount);
       LOG.infof("offsets expired: offsets=%d", offsetCount);
@@ -44,11 +44,11 @@ public class GroupMetrics {
   }
 
   /** Counts superseded commits that compaction removed. */
-  public void compacted(long recordCount) {
+  public void recordCompactedRecords(long recordCount) {
     compactedRecords.increment((double) recordCount);
   }
 
-  public void warned(String source, String warning) {
+  public void recordWarning(String source, String warning) {
     warnings.increment();
     LOG.warnf("source=%s warning=%s", source, warning);
   }

@@ -3,7 +3,9 @@ package io.whence.ops;
 import java.util.List;
 
 /**
- * The metrics of Kafka sources. A followed partition is one that Whence replicates locally, and the {@code lane} label names the fetcher. In metric names, "answers" are Fetch responses, a "removals look" is a check for records that compaction removed, and "feed" means storing fetched records.
+ * The metrics of Kafka sources. A followed partition is one that Whence replicates locally, and the
+ * {@code lane} label names the fetcher. In metric names, "answers" are Fetch responses, a "removals
+ * look" is a check for records that compaction removed, and "feed" means storing fetched records.
  */
 enum KafkaMetric implements Metric {
   LISTED(

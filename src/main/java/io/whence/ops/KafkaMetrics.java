@@ -30,7 +30,7 @@ public class KafkaMetrics {
   }
 
   /** Returns the listener that records and logs a source's replication events. */
-  public KafkaEvents events(String source) {
+  public KafkaEvents replicationListener(String source) {
     return new ReplicationMetrics(source, registry);
   }
 
@@ -39,11 +39,12 @@ public class KafkaMetrics {
    *
    * @param topicsListed whether the topics have been listed since startup
    */
-  public Runnable watch(String source, BooleanSupplier topicsListed, Supplier<SourceHealth> health) {
+  public Runnable registerPartitionGauges(
+      String source, BooleanSupplier topicsListed, Supplier<SourceHealth> health) {
     List<Meter> gauges =
         List.of(
             KafkaMetric.LISTED.gauge(registry, () -> topicsListed.getAsBoolean() ? 1 : 0, source),
-            gauge(KafkaMetric.PARTITIONS, source, health, Partitions::followed),
+            gauge(KafkaMetric.PARTITIONS, source, health, Partitions::replicaCount),
             gauge(KafkaMetric.CAUGHT_UP_PARTITIONS, source, health, Partitions::caughtUp),
             gauge(KafkaMetric.ANSWERING_PARTITIONS, source, health, Partitions::serving),
             gauge(KafkaMetric.FAILING_PARTITIONS, source, health, Partitions::failing),
@@ -71,7 +72,8 @@ public class KafkaMetrics {
   }
 
   /** Registers the download gauges of a source, and returns a task that removes them. */
-  public Runnable watchDownloads(String source, Supplier<Map<DownloadPurpose, Long>> lastDayBytes) {
+  public Runnable registerDownloadGauges(
+      String source, Supplier<Map<DownloadPurpose, Long>> lastDayBytes) {
     List<Meter> gauges = new ArrayList<>();
     for (DownloadPurpose purpose : DownloadPurpose.values()) {
       gauges.add(
@@ -85,22 +87,22 @@ public class KafkaMetrics {
   }
 
   /** Registers the membership gauges of a source, and returns a task that removes them. */
-  public Runnable watchCluster(String source, Cluster cluster, int replicationFactor) {
+  public Runnable registerClusterGauges(String source, Cluster cluster, int replicationFactor) {
     List<Meter> gauges =
         List.of(
             KafkaMetric.CLUSTER_JOINED.gauge(
                 registry, () -> cluster.problem().isEmpty() ? 1 : 0, source),
             KafkaMetric.CLUSTER_MEMBERS.gauge(registry, () -> cluster.members().size(), source),
             KafkaMetric.CLUSTER_ABSENT.gauge(
-                registry, () -> count(cluster, Node.State.ABSENT), source),
+                registry, () -> countNodes(cluster, Node.State.ABSENT), source),
             KafkaMetric.CLUSTER_WARMING.gauge(
-                registry, () -> count(cluster, Node.State.WARMING), source),
+                registry, () -> countNodes(cluster, Node.State.WARMING), source),
             KafkaMetric.CLUSTER_REPLICATION_FACTOR.gauge(
                 registry, () -> replicationFactor, source));
     return () -> gauges.forEach(registry::remove);
   }
 
-  private static double count(Cluster cluster, Node.State state) {
+  private static double countNodes(Cluster cluster, Node.State state) {
     return (double) cluster.nodes().stream().filter(node -> node.state() == state).count();
   }
 
@@ -117,7 +119,7 @@ public class KafkaMetrics {
   }
 
   /** Registers a source's lag metrics, with at most {@code maxSeries} group-topic pairs. */
-  public LagGauges lags(String source, int maxSeries, LagGauges.Selection selection) {
+  public LagGauges registerLagGauges(String source, int maxSeries, LagGauges.Selection selection) {
     return new LagGauges(source, maxSeries, selection, registry);
   }
 }

@@ -32,21 +32,24 @@ public final class LagGauges implements AutoCloseable {
   private static final Series OVERFLOW = new Series(OTHER, OTHER);
   private static final double MS_PER_SECOND = 1_000;
 
-  /** For each gauge with group and topic labels, the function that computes its value. A series is removed if its value is NaN. */
-  private static final Map<LagMetric, ToDoubleFunction<TopicLag>> VALUES =
+  /**
+   * For each gauge with group and topic labels, the function that computes its value. A series is
+   * removed if its value is NaN.
+   */
+  private static final Map<LagMetric, ToDoubleFunction<TopicLag>> VALUE_FUNCTIONS =
       Map.of(
-          LagMetric.OFFSETS, lag -> valueOrNaN(lag.offsets()),
-          LagMetric.MESSAGES, lag -> valueOrNaN(lag.messages()),
-          LagMetric.SECONDS, lag -> seconds(lag.stalenessMs()),
-          LagMetric.EVENT_SECONDS, lag -> seconds(lag.stalenessMs()),
+          LagMetric.OFFSETS, lag -> valueOrNaN(lag.offsetLag()),
+          LagMetric.MESSAGES, lag -> valueOrNaN(lag.recordLag()),
+          LagMetric.SECONDS, lag -> seconds(lag.timeLagMsIfKnown()),
+          LagMetric.EVENT_SECONDS, lag -> seconds(lag.timeLagMsIfKnown()),
           LagMetric.TREND, lag -> trend(lag.forecast().trend()),
           LagMetric.CATCH_UP, lag -> seconds(lag.forecast().catchUpMs()),
           LagMetric.RETENTION_MARGIN, lag -> seconds(lag.forecast().retentionMarginMs()),
           LagMetric.ASSIGNED_PARTITIONS, lag -> valueOrNaN(lag.assignment().partitions()),
           LagMetric.UNCOMMITTED_PARTITIONS,
-              lag -> ifUncommitted(lag, lag.assignment().uncommitted()),
+              lag -> valueIfAnyPartitionUncommitted(lag, lag.assignment().uncommittedPartitions()),
           LagMetric.UNCOMMITTED_OFFSETS,
-              lag -> ifUncommitted(lag, lag.assignment().uncommittedOffsets()));
+              lag -> valueIfAnyPartitionUncommitted(lag, lag.assignment().uncommittedBacklog()));
 
   private final int maxSeries;
   private final MeterRegistry registry;
@@ -71,7 +74,8 @@ public final class LagGauges implements AutoCloseable {
     /** Publishes all gauges, with the time lag based on event time (a time inside the record). */
     EVENT_TIME,
     /**
-     * Publishes only the event time lag. This is used if another source already publishes the other lag gauges for the same Kafka cluster.
+     * Publishes only the event time lag. This is used if another source already publishes the other
+     * lag gauges for the same Kafka cluster.
      */
     ONLY_EVENT_TIME;
 
@@ -112,7 +116,7 @@ public final class LagGauges implements AutoCloseable {
     }
     this.maxSeries = maxSeries;
     this.registry = registry;
-    VALUES.keySet().stream()
+    VALUE_FUNCTIONS.keySet().stream()
         .filter(selected::includes)
         .forEach(metric -> gauges.put(metric, multiGauge(metric, source)));
     polls = LagMetric.POLL.timer(registry, source);
@@ -130,7 +134,7 @@ public final class LagGauges implements AutoCloseable {
   /** Creates a gauge with the source label. Each of its rows adds the group and topic labels. */
   private MultiGauge multiGauge(LagMetric metric, String source) {
     return MultiGauge.builder(metric.spec().name())
-        .description(metric.spec().meaning())
+        .description(metric.spec().description())
         .tags(Tags.of("source", source))
         .register(registry);
   }
@@ -176,7 +180,8 @@ public final class LagGauges implements AutoCloseable {
       putSeries(next, OVERFLOW, current.values().stream().reduce(LagGauges::sum).orElseThrow());
     }
     published = next;
-    gauges.forEach((metric, gauge) -> publish(gauge, Objects.requireNonNull(VALUES.get(metric))));
+    gauges.forEach(
+        (metric, gauge) -> publish(gauge, Objects.requireNonNull(VALUE_FUNCTIONS.get(metric))));
   }
 
   /**
@@ -229,34 +234,35 @@ public final class LagGauges implements AutoCloseable {
     };
   }
 
-  private static double ifUncommitted(TopicLag lag, long value) {
-    return lag.assignment().uncommitted() == 0 ? Double.NaN : (double) value;
+  private static double valueIfAnyPartitionUncommitted(TopicLag lag, long value) {
+    return lag.assignment().uncommittedPartitions() == 0 ? Double.NaN : (double) value;
   }
 
   /**
    * Aggregates two group-topic pairs. A pair without any committed offset contributes only its
-   * partition assignment. If such a pair has unread records, its forecast is treated as unknown when the forecasts are combined.
+   * partition assignment. If such a pair has unread records, its forecast is treated as unknown
+   * when the forecasts are combined.
    */
   private static TopicLag sum(TopicLag a, TopicLag b) {
     TopicLag.Assignment assignment =
         new TopicLag.Assignment(
             (int) sumIfKnown(a.assignment().partitions(), b.assignment().partitions()),
-            a.assignment().uncommitted() + b.assignment().uncommitted(),
-            sumIfKnown(a.assignment().uncommittedOffsets(), b.assignment().uncommittedOffsets()));
-    if (a.offsets() < 0 || b.offsets() < 0) {
-      TopicLag lag = a.offsets() < 0 ? b : a;
+            a.assignment().uncommittedPartitions() + b.assignment().uncommittedPartitions(),
+            sumIfKnown(a.assignment().uncommittedBacklog(), b.assignment().uncommittedBacklog()));
+    if (a.offsetLag() < 0 || b.offsetLag() < 0) {
+      TopicLag lag = a.offsetLag() < 0 ? b : a;
       LagForecast forecast =
-          assignment.uncommittedOffsets() > 0
+          assignment.uncommittedBacklog() > 0
               ? lag.forecast().worst(LagForecast.UNKNOWN)
               : lag.forecast();
       return new TopicLag(
-          OTHER, OTHER, lag.offsets(), lag.messages(), lag.timeLagMs(), forecast, assignment);
+          OTHER, OTHER, lag.offsetLag(), lag.recordLag(), lag.timeLagMs(), forecast, assignment);
     }
     return new TopicLag(
         OTHER,
         OTHER,
-        sumIfKnown(a.offsets(), b.offsets()),
-        sumIfKnown(a.messages(), b.messages()),
+        sumIfKnown(a.offsetLag(), b.offsetLag()),
+        sumIfKnown(a.recordLag(), b.recordLag()),
         a.timeLagMs() < 0 || b.timeLagMs() < 0 ? -1 : Math.max(a.timeLagMs(), b.timeLagMs()),
         a.forecast().worst(b.forecast()),
         assignment);

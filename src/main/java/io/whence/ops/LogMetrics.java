@@ -76,7 +76,7 @@ public class LogMetrics implements LogEvents {
   }
 
   /** Registers the gauge of known corrupt regions. */
-  public void watchCorruptRegions(IntSupplier regionCount) {
+  public void registerCorruptRegionGauge(IntSupplier regionCount) {
     LogMetric.DAMAGES.gauge(registry, regionCount::getAsInt);
   }
 

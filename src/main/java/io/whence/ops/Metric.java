@@ -18,13 +18,18 @@ import java.util.stream.Stream;
  * generated. Implementations are immutable.
  */
 interface Metric {
-  /** Histogram buckets for latencies, in seconds. They range from the duration of an in-memory lookup to the default request deadline. */
-  double[] SECONDS = {
+  /**
+   * Histogram buckets for latencies, in seconds. They range from the duration of an in-memory
+   * lookup to the default request deadline.
+   */
+  double[] LATENCY_BUCKETS_SECONDS = {
     0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30
   };
 
   /** Histogram buckets for counts, up to the default limit of partitions per call. */
-  double[] COUNTS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000};
+  double[] COUNT_BUCKETS = {
+    1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000
+  };
 
   Spec spec();
 
@@ -54,10 +59,13 @@ interface Metric {
    * A metric's definition.
    *
    * @param name the Micrometer name, with dots
-   * @param meaning a one-line description
+   * @param description a one-line description
    */
-  record Spec(String name, Kind kind, String meaning, List<String> labels) {
-    /** Returns the Prometheus name, without the suffixes of a histogram's series, such as {@code _bucket}. */
+  record Spec(String name, Kind kind, String description, List<String> labels) {
+    /**
+     * Returns the Prometheus name, without the suffixes of a histogram's series, such as {@code
+     * _bucket}.
+     */
     String exposedName() {
       return name.replace('.', '_') + kind.suffix;
     }
@@ -66,7 +74,11 @@ interface Metric {
     Tags tags(String... labelValues) {
       if (labelValues.length != labels.size()) {
         throw new IllegalArgumentException(
-            name + ": expected one value for each of the labels " + labels + ", but got " + labelValues.length);
+            name
+                + ": expected one value for each of the labels "
+                + labels
+                + ", but got "
+                + labelValues.length);
       }
       List<String> pairs = new ArrayList<>(2 * labelValues.length);
       for (int i = 0; i < labelValues.length; i++) {
@@ -87,7 +99,7 @@ interface Metric {
   default Counter counter(MeterRegistry registry, String... labelValues) {
     spec().require(Kind.COUNTER);
     return Counter.builder(spec().name())
-        .description(spec().meaning())
+        .description(spec().description())
         .tags(spec().tags(labelValues))
         .register(registry);
   }
@@ -96,9 +108,9 @@ interface Metric {
   default Timer timer(MeterRegistry registry, String... labelValues) {
     spec().require(Kind.TIMER);
     return Timer.builder(spec().name())
-        .description(spec().meaning())
+        .description(spec().description())
         .serviceLevelObjectives(
-            DoubleStream.of(SECONDS)
+            DoubleStream.of(LATENCY_BUCKETS_SECONDS)
                 .mapToObj(seconds -> Duration.ofNanos(Math.round(seconds * 1e9)))
                 .toArray(Duration[]::new))
         .tags(spec().tags(labelValues))
@@ -109,8 +121,8 @@ interface Metric {
   default DistributionSummary summary(MeterRegistry registry, String... labelValues) {
     spec().require(Kind.SUMMARY);
     return DistributionSummary.builder(spec().name())
-        .description(spec().meaning())
-        .serviceLevelObjectives(COUNTS)
+        .description(spec().description())
+        .serviceLevelObjectives(COUNT_BUCKETS)
         .tags(spec().tags(labelValues))
         .register(registry);
   }
@@ -119,7 +131,7 @@ interface Metric {
   default Gauge gauge(MeterRegistry registry, DoubleSupplier value, String... labelValues) {
     spec().require(Kind.GAUGE);
     return Gauge.builder(spec().name(), value::getAsDouble)
-        .description(spec().meaning())
+        .description(spec().description())
         .tags(spec().tags(labelValues))
         .strongReference(true)
         .register(registry);

@@ -23,7 +23,10 @@ enum PreloadMetric implements Metric {
       "1 once startup preloading has finished or reached the memory limit."),
   LOADS(
       "whence.preload.loads", Kind.COUNTER, "Time indexes loaded after their segment was opened."),
-  DROPS("whence.preload.drops", Kind.COUNTER, "Time indexes evicted from memory to make room for newer ones."),
+  DROPS(
+      "whence.preload.drops",
+      Kind.COUNTER,
+      "Time indexes evicted from memory to make room for newer ones."),
   FAILURES(
       "whence.preload.failures", Kind.COUNTER, "Time indexes that failed to load. Logged at WARN."),
   REBUILDS(

@@ -19,20 +19,20 @@ public class PreloadMetrics implements PreloadEvents {
 
   private final MeterRegistry registry;
   private final Counter loads;
-  private final Counter drops;
+  private final Counter evictions;
   private final Counter failures;
   private final Counter rebuilds;
 
   PreloadMetrics(MeterRegistry registry) {
     this.registry = registry;
     loads = PreloadMetric.LOADS.counter(registry);
-    drops = PreloadMetric.DROPS.counter(registry);
+    evictions = PreloadMetric.DROPS.counter(registry);
     failures = PreloadMetric.FAILURES.counter(registry);
     rebuilds = PreloadMetric.REBUILDS.counter(registry);
   }
 
   /** Registers the gauges. */
-  public void watch(Supplier<PreloadStatus> status) {
+  public void registerGauges(Supplier<PreloadStatus> status) {
     gauge(PreloadMetric.SEGMENTS_LOADED, status, PreloadStatus::loadedCount);
     gauge(PreloadMetric.SEGMENTS_UNLOADED, status, PreloadStatus::unloadedCount);
     gauge(PreloadMetric.BYTES, status, PreloadStatus::loadedBytes);
@@ -46,24 +46,24 @@ public class PreloadMetrics implements PreloadEvents {
   }
 
   @Override
-  public void progressed(String source, int loaded, int total, long bytes) {
+  public void onProgress(String source, int loaded, int total, long bytes) {
     LOG.infof("preload: source=%s segments=%d/%d bytes=%d", source, loaded, total, bytes);
   }
 
   @Override
-  public void loaded(TopicPartition partition, long baseOffset) {
+  public void onLoaded(TopicPartition partition, long baseOffset) {
     loads.increment();
     LOG.debugf("preload: loaded partition=%s baseOffset=%d", partition, baseOffset);
   }
 
   @Override
-  public void dropped(TopicPartition partition, long baseOffset) {
-    drops.increment();
+  public void onEvicted(TopicPartition partition, long baseOffset) {
+    evictions.increment();
     LOG.debugf("preload: dropped partition=%s baseOffset=%d", partition, baseOffset);
   }
 
   @Override
-  public void failed(TopicPartition partition, long baseOffset, WhenceException failure) {
+  public void onLoadFailed(TopicPartition partition, long baseOffset, WhenceException failure) {
     failures.increment();
     LOG.warnf(
         "preload: failed partition=%s baseOffset=%d reason=%s: %s",
@@ -71,7 +71,7 @@ public class PreloadMetrics implements PreloadEvents {
   }
 
   @Override
-  public void rebuilt(Path log) {
+  public void onIndexRebuilt(Path log) {
     rebuilds.increment();
     LOG.warnf("rebuilt missing or corrupt index files: log=%s", log);
   }

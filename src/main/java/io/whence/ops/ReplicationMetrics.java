@@ -19,7 +19,8 @@ import org.jboss.logging.Logger;
 
 /**
  * Updates metrics and writes log messages for the replication events of one Kafka source. Log
- * messages and metric labels call a fetcher a "lane", and use "following" to mean replicating. Thread-safe.
+ * messages and metric labels call a fetcher a "lane", and use "following" to mean replicating.
+ * Thread-safe.
  */
 final class ReplicationMetrics implements KafkaEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
@@ -67,7 +68,10 @@ final class ReplicationMetrics implements KafkaEvents {
     return cached == null ? fetchers.computeIfAbsent(fetcher, this::register) : cached;
   }
 
-  /** Registers all of a fetcher's meters at the same time. If each were registered on first use, Prometheus alerts that use increase() would miss the first event. */
+  /**
+   * Registers all of a fetcher's meters at the same time. If each were registered on first use,
+   * Prometheus alerts that use increase() would miss the first event.
+   */
   private FetcherMeters register(String fetcher) {
     return new FetcherMeters(
         KafkaMetric.REQUESTS.counter(registry, source, fetcher),
@@ -147,9 +151,12 @@ final class ReplicationMetrics implements KafkaEvents {
     LOG.warnf("topic refresh failed, retrying: source=%s: %s", sourceName, problem);
   }
 
-  /** Counts every failed topic refresh. In contrast, {@link #refreshFailed} is called only once per cause, to log it. */
+  /**
+   * Counts every failed topic refresh. In contrast, {@link #refreshFailed} is called only once per
+   * cause, to log it.
+   */
   @Override
-  public void refreshed(String sourceName, boolean succeeded) {
+  public void topicRefreshFinished(String sourceName, boolean succeeded) {
     if (!succeeded) {
       refreshFailures.increment();
     }
@@ -163,7 +170,8 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void removed(String sourceName, TopicPartition partition, long recordCount) {
+  public void compactedRecordsRemoved(
+      String sourceName, TopicPartition partition, long recordCount) {
     removedRecords.increment((double) recordCount);
     LOG.infof(
         "removed records compacted by Kafka: source=%s partition=%s records=%d",
@@ -171,7 +179,7 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void repaired(String sourceName, TopicPartition partition, long fromOffset) {
+  public void repairStarted(String sourceName, TopicPartition partition, long fromOffset) {
     repairs.increment();
     LOG.warnf(
         "local replica is corrupt, refetching: source=%s partition=%s fromOffset=%d",
@@ -179,11 +187,12 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void progressed(
+  public void replicationProgressChanged(
       String sourceName, int partitionCount, int caughtUpCount, String failureSummary) {
     if (failureSummary.isEmpty()) {
       LOG.infof(
-          "following: source=%s partitions=%d caught_up=%d", sourceName, partitionCount, caughtUpCount);
+          "following: source=%s partitions=%d caught_up=%d",
+          sourceName, partitionCount, caughtUpCount);
     } else {
       LOG.warnf(
           "following with errors: source=%s partitions=%d caught_up=%d: %s",
@@ -192,12 +201,12 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void expectsDownload(String sourceName, ExpectedDownload download) {
+  public void downloadEstimated(String sourceName, ExpectedDownload download) {
     StringBuilder notes = new StringBuilder();
-    if (download.unsizedPartitions() > 0) {
+    if (download.partitionsOfUnknownSize() > 0) {
       notes
           .append("; the size omits ")
-          .append(download.unsizedPartitions())
+          .append(download.partitionsOfUnknownSize())
           .append(" partitions whose leaders did not report a size");
     }
     if (download.remoteOffsets() > 0) {
@@ -223,7 +232,7 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void reread(String sourceName, long bytes) {
+  public void fetchedForCompactionCheck(String sourceName, long bytes) {
     KafkaMetric.BYTES.counter(registry, source, source + "-compaction").increment((double) bytes);
   }
 

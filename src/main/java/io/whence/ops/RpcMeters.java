@@ -25,7 +25,10 @@ final class RpcMeters {
   /** Result counters, keyed by position kind (such as {@code at_or_after}) and then by outcome. */
   private final Map<String, Map<String, Counter>> results = new ConcurrentHashMap<>();
 
-  /** Registers the meters whose labels are known in advance. If they were registered on first use, Prometheus alerts would miss the first event. */
+  /**
+   * Registers the meters whose labels are known in advance. If they were registered on first use,
+   * Prometheus alerts would miss the first event.
+   */
   RpcMeters(MeterRegistry registry, String rpc) {
     this.registry = registry;
     this.rpc = rpc;
@@ -35,7 +38,7 @@ final class RpcMeters {
     faults = CallMetric.FAULTS.counter(registry, rpc);
   }
 
-  void ended(String status, long nanos) {
+  void recordCompletedCall(String status, long nanos) {
     Timer cached = calls.get(status);
     Timer timer = cached == null ? calls.computeIfAbsent(status, this::timer) : cached;
     timer.record(nanos, TimeUnit.NANOSECONDS);
@@ -74,7 +77,7 @@ final class RpcMeters {
     partitions.record(count);
   }
 
-  void overload() {
+  void recordOverload() {
     overloads.increment();
   }
 
@@ -82,7 +85,7 @@ final class RpcMeters {
     abandoned.increment();
   }
 
-  void fault() {
+  void recordInternalError() {
     faults.increment();
   }
 }

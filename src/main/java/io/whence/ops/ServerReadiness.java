@@ -9,16 +9,22 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides readiness for both HTTP and gRPC health. A source is a Kafka cluster or other set of topics that the server indexes. The server first becomes ready when no source is loading and at least one is serving. After that, the server stays ready as long as at least one source is serving. Thread-safe.
+ * Decides readiness for both HTTP and gRPC health. A source is a Kafka cluster or other set of
+ * topics that the server indexes. The server first becomes ready when no source is loading and at
+ * least one is serving. After that, the server stays ready as long as at least one source is
+ * serving. Thread-safe.
  */
 @Singleton
 public class ServerReadiness {
   private final SourceStates states;
 
-  /** Whether the server has ever been ready. If so, a source that is catching up after an outage does not make the server unready. */
+  /**
+   * Whether the server has ever been ready. If so, a source that is catching up after an outage
+   * does not make the server unready.
+   */
   private volatile boolean wasReady;
 
-  private volatile BooleanSupplier warmUp = () -> true;
+  private volatile BooleanSupplier isWarmUpDone = () -> true;
 
   public ServerReadiness(SourceStates states) {
     this.states = states;
@@ -28,8 +34,8 @@ public class ServerReadiness {
    * Delays the initial readiness of the server until {@code isDone} returns true. The supplier is
    * polled only after the sources are ready.
    */
-  public void awaitWarmUp(BooleanSupplier isDone) {
-    warmUp = isDone;
+  public void delayReadinessUntil(BooleanSupplier isDone) {
+    isWarmUpDone = isDone;
   }
 
   public Status check() {
@@ -37,7 +43,7 @@ public class ServerReadiness {
     boolean serving = sources.values().stream().anyMatch(SourceHealth::isServing);
     boolean loading = sources.values().stream().anyMatch(health -> health.state() == State.LOADING);
     boolean ready =
-        states.isServing() && serving && (wasReady || (!loading && warmUp.getAsBoolean()));
+        states.isServing() && serving && (wasReady || (!loading && isWarmUpDone.getAsBoolean()));
     if (ready) {
       wasReady = true; // Only ever set to true, so that concurrent checks cannot undo it.
     }

@@ -30,9 +30,9 @@ class SourcesReadiness implements HealthCheck {
       String name, SourceHealth health, HealthCheckResponseBuilder response) {
     response.withData(name, health.state().name().toLowerCase(Locale.ROOT).replace('_', ' '));
     Partitions partitions = health.partitions();
-    if (partitions.followed() > 0) {
+    if (partitions.replicaCount() > 0) {
       response
-          .withData(name + ".partitions", partitions.followed())
+          .withData(name + ".partitions", partitions.replicaCount())
           .withData(name + ".caught_up", partitions.caughtUp())
           .withData(name + ".answering", partitions.serving())
           .withData(name + ".failing", partitions.failing());

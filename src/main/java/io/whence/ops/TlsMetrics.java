@@ -16,8 +16,12 @@ public class TlsMetrics {
     failures = TlsMetric.RELOAD_FAILURES.counter(registry);
   }
 
-  /** Registers the expiry gauges of the server's certificate chain and of the client CA certificates. */
-  public void watch(DoubleSupplier secondsUntilExpiry, DoubleSupplier clientCaSecondsUntilExpiry) {
+  /**
+   * Registers the expiry gauges of the server's certificate chain and of the client CA
+   * certificates.
+   */
+  public void registerGauges(
+      DoubleSupplier secondsUntilExpiry, DoubleSupplier clientCaSecondsUntilExpiry) {
     TlsMetric.CERTIFICATE_EXPIRES_SECONDS.gauge(registry, secondsUntilExpiry);
     TlsMetric.CLIENT_CA_EXPIRES_SECONDS.gauge(registry, clientCaSecondsUntilExpiry);
   }

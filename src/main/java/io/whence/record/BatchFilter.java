@@ -51,16 +51,19 @@ public final class BatchFilter {
       }
     }
     if (count == 0) {
-      throw new IllegalArgumentException("the filter selected no record of the batch at offset " + batch.baseOffset());
+      throw new IllegalArgumentException(
+          "the filter selected no record of the batch at offset " + batch.baseOffset());
     }
-    ByteBuffer result = RecordBatchBuilder.compressed(keptRecords, size, batch.codec());
+    ByteBuffer result = RecordBatchBuilder.compress(keptRecords, size, batch.codec());
     copyHeader(batch, result);
     result.putLong(BatchFormat.MAX_TIMESTAMP, maxMs);
     return finishHeader(result, count);
   }
 
   /**
-   * Builds an empty batch that covers the offsets of another batch. Unlike Kafka's log cleaner, this method clears the max timestamp, because the old value would make timestamp searches look for a record that no longer exists.
+   * Builds an empty batch that covers the offsets of another batch. Unlike Kafka's log cleaner,
+   * this method clears the max timestamp, because the old value would make timestamp searches look
+   * for a record that no longer exists.
    *
    * @return a heap buffer that contains the new batch between position 0 and its limit
    */

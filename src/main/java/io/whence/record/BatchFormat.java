@@ -56,7 +56,10 @@ public final class BatchFormat {
   /** The position of the first record, which is also the header size. */
   public static final int RECORDS = RECORD_COUNT + Integer.BYTES;
 
-  /** The number of bytes that the length field does not count: the base offset and the length field itself. */
+  /**
+   * The number of bytes that the length field does not count: the base offset and the length field
+   * itself.
+   */
   public static final int UNCOUNTED_BYTES = PARTITION_LEADER_EPOCH;
 
   /** The length of an empty batch. */

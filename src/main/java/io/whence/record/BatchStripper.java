@@ -8,10 +8,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies batches into a buffer without the keys, values and headers of their records. Preserves everything that
- * determines the offsets, timestamps and visibility of records; control batches keep their keys and
- * values. A valid input batch yields a valid output batch. Not thread-safe; reuse an instance to
- * reuse its buffers.
+ * Copies batches into a buffer without the keys, values and headers of their records. Preserves
+ * everything that determines the offsets, timestamps and visibility of records; control batches
+ * keep their keys and values. A valid input batch yields a valid output batch. Not thread-safe;
+ * reuse an instance to reuse its buffers.
  *
  * <p>The batch header keeps its base and last offset, leader epoch, timestamp type, base and max
  * timestamp, producer, sequence, and the transactional, control and delete horizon flags. The
@@ -21,10 +21,13 @@ public final class BatchStripper {
   private static final int INITIAL_BYTES = 64 << 10;
   private static final int MAX_RETAINED_BYTES = 4 << 20;
 
-  /** Maximum size of a stripped record: length, attributes, timestamp and offset deltas, key and value lengths, and header count. */
+  /**
+   * Maximum size of a stripped record: length, attributes, timestamp and offset deltas, key and
+   * value lengths, and header count.
+   */
   private static final int MAX_RECORD_BYTES = 1 + 1 + 10 + 5 + 3;
 
-  private static final int NO_FIELD = -1;
+  private static final int NULL_LENGTH = -1;
 
   private final RecordCursor records;
   private final CRC32C crc = new CRC32C();
@@ -81,7 +84,8 @@ public final class BatchStripper {
    *
    * @param fromOffset the first offset to keep, which must not exceed the batch's last offset
    * @param sink receives the records that are kept, with offsets relative to the copy's base offset
-   * @throws InvalidBatchException if the records are inconsistent with the batch header; the output is unchanged
+   * @throws InvalidBatchException if the records are inconsistent with the batch header; the output
+   *     is unchanged
    */
   public void strip(RecordBatch batch, long fromOffset, RecordSink sink) {
     strip(batch, fromOffset, batch.lastOffset(), sink);
@@ -113,13 +117,14 @@ public final class BatchStripper {
   }
 
   /**
-   * Appends a stripped copy of a data batch, replacing the timestamp of each record. The copy has the timestamp type {@code CreateTime}.
+   * Appends a stripped copy of a data batch, replacing the timestamp of each record. The copy has
+   * the timestamp type {@code CreateTime}.
    *
    * @param timestampMs returns the new timestamp for the cursor's current record, or -1 for none
-   * @throws InvalidBatchException if the records are inconsistent with the batch header; after any exception, the
-   *     output is unchanged
+   * @throws InvalidBatchException if the records are inconsistent with the batch header; after any
+   *     exception, the output is unchanged
    */
-  public void restamp(RecordBatch batch, ToLongFunction<RecordCursor> timestampMs) {
+  public void stripWithNewTimestamps(RecordBatch batch, ToLongFunction<RecordCursor> timestampMs) {
     int start = size;
     try {
       records.reset(batch);
@@ -232,14 +237,17 @@ public final class BatchStripper {
 
   private int putField(int position, byte @Nullable [] field) {
     if (field == null) {
-      return putVarlong(bytes, position, NO_FIELD);
+      return putVarlong(bytes, position, NULL_LENGTH);
     }
     int writePosition = putVarlong(bytes, position, field.length);
     System.arraycopy(field, 0, bytes, writePosition, field.length);
     return writePosition + field.length;
   }
 
-  /** Writes a zig-zag varlong. Also used for varints, because the two encodings are identical for values in the int range. */
+  /**
+   * Writes a zig-zag varlong. Also used for varints, because the two encodings are identical for
+   * values in the int range.
+   */
   private static int putVarlong(byte[] out, int position, long value) {
     int writePosition = position;
     long rest = (value << 1) ^ (value >> 63);

@@ -3,19 +3,21 @@ package io.whence.record;
 import java.util.Optional;
 
 /**
- * Detects batches that were partially written before a crash or corrupted on disk. The checks are ordered so that none reads past the end of the data. Stateless.
+ * Detects batches that were partially written before a crash or corrupted on disk. The checks are
+ * ordered so that none reads past the end of the data. Stateless.
  *
  * <p>The checks, in order: the header is complete; the length is at least that of an empty batch;
  * the batch ends within the remaining bytes; the magic is 2; the CRC matches; the last offset is
  * not below the base offset; the base offset is above the previous batch's last offset.
  */
 public final class BatchValidator {
-  private static final int START_OF_LOG = -1;
+  private static final int NO_PREVIOUS_OFFSET = -1;
 
   private BatchValidator() {}
 
   /**
-   * Runs all checks. The buffer must contain the whole batch, or all of its remaining bytes if the file is truncated.
+   * Runs all checks. The buffer must contain the whole batch, or all of its remaining bytes if the
+   * file is truncated.
    *
    * @param remainingBytes the bytes from the start of the batch to the end of the file
    * @param previousLastOffset the last offset of the previous batch; -1 at the start of a log
@@ -23,12 +25,12 @@ public final class BatchValidator {
    */
   public static Optional<BatchFault> fault(
       RecordBatch batch, long remainingBytes, long previousLastOffset) {
-    Optional<BatchFault> fault = frameFault(batch, remainingBytes);
+    Optional<BatchFault> fault = sizeOrMagicFault(batch, remainingBytes);
     if (fault.isPresent()) {
       return fault;
     }
     if (!batch.isCrcValid()) {
-      return Optional.of(new BatchFault(crcText(batch.crc()), crcText(batch.computeCrc())));
+      return Optional.of(new BatchFault(formatCrc(batch.crc()), formatCrc(batch.computeCrc())));
     }
     return offsetFault(batch, previousLastOffset);
   }
@@ -36,16 +38,19 @@ public final class BatchValidator {
   /** Like {@link #fault}, but skips the CRC, so only the header needs to be in the buffer. */
   public static Optional<BatchFault> headerFault(
       RecordBatch batch, long remainingBytes, long previousLastOffset) {
-    Optional<BatchFault> fault = frameFault(batch, remainingBytes);
+    Optional<BatchFault> fault = sizeOrMagicFault(batch, remainingBytes);
     return fault.isPresent() ? fault : offsetFault(batch, previousLastOffset);
   }
 
-  /** Checks the header without comparing it with a previous batch. The buffer's limit is treated as the end of the file. */
+  /**
+   * Checks the header without comparing it with a previous batch. The buffer's limit is treated as
+   * the end of the file.
+   */
   static Optional<BatchFault> headerFault(RecordBatch batch) {
-    return headerFault(batch, batch.remainingBytes(), START_OF_LOG);
+    return headerFault(batch, batch.remainingBytes(), NO_PREVIOUS_OFFSET);
   }
 
-  private static Optional<BatchFault> frameFault(RecordBatch batch, long remainingBytes) {
+  private static Optional<BatchFault> sizeOrMagicFault(RecordBatch batch, long remainingBytes) {
     if (remainingBytes < BatchFormat.RECORDS) {
       return fault(
           "a batch header of " + BatchFormat.RECORDS + " bytes", remainingBytes + " bytes");
@@ -82,7 +87,7 @@ public final class BatchValidator {
     return Optional.of(new BatchFault(expected, found));
   }
 
-  private static String crcText(int crc) {
+  private static String formatCrc(int crc) {
     String digits = Integer.toHexString(crc);
     return "CRC-32C 0x" + "0".repeat(Integer.BYTES * 2 - digits.length()) + digits;
   }

@@ -46,20 +46,21 @@ public enum CompressionCodec {
   }
 
   /**
-   * Throws if {@code failure} occurred because the codec's native library could not be loaded. The whole cause chain is inspected, because kafka-clients wraps every codec error.
+   * Throws if {@code failure} occurred because the codec's native library could not be loaded. The
+   * whole cause chain is inspected, because kafka-clients wraps every codec error.
    *
    * @throws WhenceException {@code UNSUPPORTED} if the library failed to load; the batch itself may
    *     be valid
    */
-  void requireLoaded(Throwable failure) {
+  void throwIfLibraryFailedToLoad(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LinkageError) {
-        throw notLoaded(cause);
+        throw libraryLoadError(cause);
       }
     }
   }
 
-  private WhenceException notLoaded(Throwable cause) {
+  private WhenceException libraryLoadError(Throwable cause) {
     String directory = System.getProperty("java.io.tmpdir");
     return WhenceException.of(
         ErrorReason.UNSUPPORTED,

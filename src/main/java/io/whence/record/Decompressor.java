@@ -11,7 +11,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Decompresses batches into a reusable array. The array never exceeds the size limit, whatever size
- * the data declares. Before the array grows beyond a threshold, the decompressor must acquire the single permit of {@link LargeBatches}. It frees the array when it releases the permit. Not thread-safe.
+ * the data declares. Before the array grows beyond a threshold, the decompressor must acquire the
+ * single permit of {@link LargeBatches}. It frees the array when it releases the permit. Not
+ * thread-safe.
  */
 final class Decompressor {
   private static final int INITIAL_BYTES = 64 * 1024;
@@ -19,7 +21,8 @@ final class Decompressor {
   private static final byte[] EMPTY = new byte[0];
 
   /**
-   * The array is limited to the heap size divided by this value. This leaves space for both the old and the new array while the array is being resized.
+   * The array is limited to the heap size divided by this value. This leaves space for both the old
+   * and the new array while the array is being resized.
    */
   private static final int HEAP_DIVISOR = 8;
 
@@ -63,7 +66,9 @@ final class Decompressor {
    * @param cancellation cancels the wait for the large-batch permit
    * @return a buffer whose first {@link #size} bytes are valid until the next call of any method
    * @throws InvalidBatchException if the data is invalid for the codec or exceeds the size limit
-   * @throws WhenceException if the codec's library cannot be loaded or the result does not fit in the heap ({@code UNSUPPORTED}), or if {@link LargeBatches#acquire} fails. In these cases the batch itself may be valid.
+   * @throws WhenceException if the codec's library cannot be loaded or the result does not fit in
+   *     the heap ({@code UNSUPPORTED}), or if {@link LargeBatches#acquire} fails. In these cases
+   *     the batch itself may be valid.
    */
   ByteBuffer decompress(CompressionCodec codec, ByteBuffer compressed, Cancellation cancellation) {
     release();
@@ -76,7 +81,7 @@ final class Decompressor {
     } catch (InvalidBatchException | WhenceException e) {
       throw e;
     } catch (IOException | RuntimeException | LinkageError e) {
-      codec.requireLoaded(e);
+      codec.throwIfLibraryFailedToLoad(e);
       // The codecs throw arbitrary exceptions on malformed input.
       throw new InvalidBatchException(
           "expected records compressed with " + codec + ", found invalid data: " + e, e);
@@ -103,7 +108,7 @@ final class Decompressor {
   private void readAll(InputStream in, Cancellation cancellation) throws IOException {
     while (true) {
       if (size == scratch.length && !grow(cancellation)) {
-        requireEnd(in);
+        requireEndOfStream(in);
         return;
       }
       int count = in.read(scratch, size, scratch.length - size);
@@ -147,7 +152,7 @@ final class Decompressor {
         heapBytes);
   }
 
-  private void requireEnd(InputStream in) throws IOException {
+  private void requireEndOfStream(InputStream in) throws IOException {
     if (in.read() >= 0) {
       throw new InvalidBatchException(
           "expected at most " + maxBytes + " bytes of decompressed records, found more");

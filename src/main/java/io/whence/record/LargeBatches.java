@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A fair, single-permit semaphore that lets only one thread at a time decompress a large batch, so
- * that concurrent threads cannot exhaust the heap. To guarantee that waiting threads make progress, a thread must not block while it holds the permit. Thread-safe.
+ * that concurrent threads cannot exhaust the heap. To guarantee that waiting threads make progress,
+ * a thread must not block while it holds the permit. Thread-safe.
  */
 final class LargeBatches {
   /** Shared by the whole process. */
@@ -54,7 +55,7 @@ final class LargeBatches {
   }
 
   /** Returns the approximate number of waiting threads. */
-  int waiting() {
+  int waitingThreadCount() {
     return permit.getQueueLength();
   }
 

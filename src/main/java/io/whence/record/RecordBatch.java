@@ -5,10 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A reusable view of one record batch in a buffer. The view can be pointed at another batch without allocating. It never modifies the buffer's contents, position or limit. Not thread-safe.
+ * A reusable view of one record batch in a buffer. The view can be pointed at another batch without
+ * allocating. It never modifies the buffer's contents, position or limit. Not thread-safe.
  *
- * <p>This class does not validate the batch; for that, use {@link BatchValidator}. Reading a malformed batch returns wrong values
- * or throws {@link IndexOutOfBoundsException}.
+ * <p>This class does not validate the batch; for that, use {@link BatchValidator}. Reading a
+ * malformed batch returns wrong values or throws {@link IndexOutOfBoundsException}.
  */
 public final class RecordBatch {
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);

@@ -10,7 +10,8 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 /**
  * Encodes records into batches that pass Kafka's validation. Stateless.
  *
- * <p>A new batch has base offset 0 and no leader epoch. The CRC does not cover these fields, so they can be set later, when the log assigns offsets, without recomputing it.
+ * <p>A new batch has base offset 0 and no leader epoch. The CRC does not cover these fields, so
+ * they can be set later, when the log assigns offsets, without recomputing it.
  */
 public final class RecordBatchBuilder {
   private static final int NO_EPOCH = -1;
@@ -27,11 +28,11 @@ public final class RecordBatchBuilder {
    *     negative for none
    * @return a heap buffer that contains the batch between position 0 and its limit
    */
-  public static ByteBuffer createTime(
+  public static ByteBuffer buildWithCreateTime(
       List<SourceRecord> records, CompressionCodec codec, long defaultTimestampMs) {
     long baseTimestampMs = timestampOf(requireNonEmpty(records).get(0), defaultTimestampMs);
     long maxTimestampMs = NO_TIMESTAMP;
-    RecordEncoder encoder = new RecordEncoder(sizeOf(records));
+    RecordEncoder encoder = new RecordEncoder(estimateSize(records));
     for (int i = 0; i < records.size(); i++) {
       SourceRecord record = records.get(i);
       long timestampMs = timestampOf(record, defaultTimestampMs);
@@ -39,7 +40,7 @@ public final class RecordBatchBuilder {
       // The delta may overflow, but adding it to the base timestamp still gives the right value.
       encoder.append(i, timestampMs - baseTimestampMs, record);
     }
-    ByteBuffer batch = compressed(encoder.array(), encoder.size(), codec);
+    ByteBuffer batch = compress(encoder.array(), encoder.size(), codec);
     batch.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestampMs);
     batch.putLong(BatchFormat.MAX_TIMESTAMP, maxTimestampMs);
     return completeHeader(batch, codec.id(), records.size());
@@ -52,16 +53,16 @@ public final class RecordBatchBuilder {
    * @param appendTimestampMs the append time in epoch milliseconds, not negative
    * @return a heap buffer that contains the batch between position 0 and its limit
    */
-  public static ByteBuffer logAppendTime(
+  public static ByteBuffer buildWithLogAppendTime(
       List<SourceRecord> records, CompressionCodec codec, long appendTimestampMs) {
     if (appendTimestampMs < 0) {
       throw new IllegalArgumentException("append timestamp " + appendTimestampMs + " is negative");
     }
-    RecordEncoder encoder = new RecordEncoder(sizeOf(requireNonEmpty(records)));
+    RecordEncoder encoder = new RecordEncoder(estimateSize(requireNonEmpty(records)));
     for (int i = 0; i < records.size(); i++) {
       encoder.append(i, 0, records.get(i));
     }
-    ByteBuffer batch = compressed(encoder.array(), encoder.size(), codec);
+    ByteBuffer batch = compress(encoder.array(), encoder.size(), codec);
     batch.putLong(BatchFormat.BASE_TIMESTAMP, appendTimestampMs);
     batch.putLong(BatchFormat.MAX_TIMESTAMP, appendTimestampMs);
     return completeHeader(batch, codec.id() | BatchFormat.LOG_APPEND_TIME_BIT, records.size());
@@ -98,7 +99,7 @@ public final class RecordBatchBuilder {
     return record.timestamp().orElse(Math.max(defaultTimestampMs, NO_TIMESTAMP));
   }
 
-  private static int sizeOf(List<SourceRecord> records) {
+  private static int estimateSize(List<SourceRecord> records) {
     int size = 0;
     for (SourceRecord record : records) {
       byte[] key = record.key();
@@ -123,7 +124,7 @@ public final class RecordBatchBuilder {
    * @throws io.whence.model.WhenceException {@code UNSUPPORTED} if the codec's library cannot be
    *     loaded
    */
-  static ByteBuffer compressed(byte[] bytes, int size, CompressionCodec codec) {
+  static ByteBuffer compress(byte[] bytes, int size, CompressionCodec codec) {
     if (codec == CompressionCodec.NONE) {
       return ByteBuffer.wrap(bytes, 0, size).slice();
     }
@@ -135,7 +136,7 @@ public final class RecordBatchBuilder {
     } catch (IOException e) {
       throw new UncheckedIOException("compressing to memory failed", e);
     } catch (RuntimeException | LinkageError e) {
-      codec.requireLoaded(e);
+      codec.throwIfLibraryFailedToLoad(e);
       throw e;
     }
     return out.buffer().flip();

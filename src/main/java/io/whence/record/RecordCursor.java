@@ -10,7 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reusable cursor over the records of a batch. Keys, values and headers are decoded only on demand, so iterating allocates no memory except for decompression. The cursor verifies that record offsets increase and are within the batch's offset range. Not thread-safe.
+ * A reusable cursor over the records of a batch. Keys, values and headers are decoded only on
+ * demand, so iterating allocates no memory except for decompression. The cursor verifies that
+ * record offsets increase and are within the batch's offset range. Not thread-safe.
  *
  * <p>Record layout:
  *
@@ -21,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * Malformed bytes cause an {@link InvalidBatchException}, after which the cursor can be reset to
- * another batch. Every {@link #reset} must be followed by {@link #release}, even after a failure. Do not block between the two calls, because only one thread at a time may decompress a large batch and other threads may be waiting.
+ * another batch. Every {@link #reset} must be followed by {@link #release}, even after a failure.
+ * Do not block between the two calls, because only one thread at a time may decompress a large
+ * batch and other threads may be waiting.
  */
 public final class RecordCursor {
   /** The maximum decompressed size of a batch that is read from a log. */
@@ -32,8 +36,8 @@ public final class RecordCursor {
 
   private final Decompressor decompressor;
   private final RecordInput in = new RecordInput();
-  private int recordsEnd;
-  private int recordsLeft;
+  private int batchDataEnd;
+  private int remainingRecords;
   private int recordCount;
   private long baseOffset;
   private int lastOffsetDelta;
@@ -68,7 +72,8 @@ public final class RecordCursor {
    * @param cancellation cancels the wait for a permit to decompress a large batch
    * @throws InvalidBatchException if the header is malformed or the records do not decompress; the
    *     CRC is not verified
-   * @throws io.whence.model.WhenceException if decompression fails for a reason other than invalid data, such as insufficient heap
+   * @throws io.whence.model.WhenceException if decompression fails for a reason other than invalid
+   *     data, such as insufficient heap
    */
   public void reset(RecordBatch batch, Cancellation cancellation) {
     release();
@@ -86,13 +91,13 @@ public final class RecordCursor {
     maxTimestampMs = batch.maxTimestampMs();
     logAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
     recordCount = batch.recordCount();
-    recordsLeft = recordCount;
+    remainingRecords = recordCount;
     offsetDelta = -1;
   }
 
   /** Detaches from the batch, and frees the decompression buffer if the batch was large. */
   public void release() {
-    recordsLeft = 0;
+    remainingRecords = 0;
     fieldsPosition = NO_RECORD;
     open(EMPTY, 0, 0);
     decompressor.release();
@@ -115,7 +120,7 @@ public final class RecordCursor {
   private void open(ByteBuffer data, int start, int end) {
     in.open(data, start, end);
     recordEnd = start;
-    recordsEnd = end;
+    batchDataEnd = end;
   }
 
   /**
@@ -125,16 +130,16 @@ public final class RecordCursor {
    * @throws InvalidBatchException if the record is malformed or bytes follow the last record
    */
   public boolean next() {
-    in.setWindow(recordEnd, recordsEnd);
+    in.setWindow(recordEnd, batchDataEnd);
     fieldsPosition = NO_RECORD;
-    if (recordsLeft == 0) {
+    if (remainingRecords == 0) {
       requireEndOfRecords();
       return false;
     }
-    recordsLeft--;
+    remainingRecords--;
     if (in.remaining() == 0) {
       throw new InvalidBatchException(
-          "expected " + recordCount + " records, found " + (recordCount - recordsLeft - 1));
+          "expected " + recordCount + " records, found " + (recordCount - remainingRecords - 1));
     }
     recordStart = recordEnd;
     int length = in.readLength("record");
@@ -222,7 +227,7 @@ public final class RecordCursor {
 
   /** Returns the decompressed size of the records after the current one. */
   int remainingBytes() {
-    return recordsEnd - recordEnd;
+    return batchDataEnd - recordEnd;
   }
 
   /** Copies the encoded record. Its deltas remain relative to its batch header. */

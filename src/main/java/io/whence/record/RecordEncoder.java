@@ -32,7 +32,8 @@ final class RecordEncoder {
   }
 
   void append(int offsetDelta, long timestampDelta, SourceRecord record) {
-    // The record's length prefix is a varint whose size is not known yet. Reserve as many bytes as the previous record's prefix needed, and move the record body afterwards if the size differs.
+    // The record's length prefix is a varint whose size is not known yet. Reserve as many bytes as
+    // the previous record's prefix needed, and move the record body afterwards if the size differs.
     int start = size;
     int bodyStart = start + prefixBytes;
     ensureCapacity(MAX_VARINT_BYTES + MAX_ATTRIBUTES_AND_DELTAS_BYTES);

@@ -3,7 +3,9 @@ package io.whence.record;
 import java.nio.ByteBuffer;
 
 /**
- * Reads record fields from a byte range of a buffer, called the <i>window</i>. Even if the data contains corrupt lengths, this class never reads outside the window and never allocates more bytes than the window contains. Not thread-safe.
+ * Reads record fields from a byte range of a buffer, called the <i>window</i>. Even if the data
+ * contains corrupt lengths, this class never reads outside the window and never allocates more
+ * bytes than the window contains. Not thread-safe.
  *
  * <p>Numbers are zig-zag varints: seven bits per byte, least significant first, with the high bit
  * set if more bytes follow and the sign in the lowest bit.
@@ -45,7 +47,7 @@ final class RecordInput {
     if (firstByte >= 0) {
       return (firstByte >>> 1) ^ -(firstByte & 1);
     }
-    long raw = readRest(firstByte, Integer.SIZE);
+    long raw = readMultiByteVarint(firstByte, Integer.SIZE);
     return (int) (raw >>> 1) ^ -(int) (raw & 1);
   }
 
@@ -54,11 +56,11 @@ final class RecordInput {
     if (firstByte >= 0) {
       return (firstByte >>> 1) ^ -(long) (firstByte & 1);
     }
-    long raw = readRest(firstByte, Long.SIZE);
+    long raw = readMultiByteVarint(firstByte, Long.SIZE);
     return (raw >>> 1) ^ -(raw & 1);
   }
 
-  private long readRest(int firstByte, int bits) {
+  private long readMultiByteVarint(int firstByte, int bits) {
     long raw = firstByte & 0x7F;
     for (int shift = 7; shift < bits; shift += 7) {
       byte next = readByte();

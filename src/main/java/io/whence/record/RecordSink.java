@@ -4,7 +4,7 @@ package io.whence.record;
 @FunctionalInterface
 public interface RecordSink {
   /** Ignores all records. */
-  RecordSink NOTHING = (offsetDelta, timestampMs) -> {};
+  RecordSink NO_OP = (offsetDelta, timestampMs) -> {};
 
   /**
    * Receives one record.

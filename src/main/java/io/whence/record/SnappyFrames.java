@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Validates the lengths declared in snappy data, because the codec allocates buffers of those
- * lengths without checking them. Once the data is validated, the codec's allocations are bounded by the input size
- * and the decompression limit. Stateless.
+ * lengths without checking them. Once the data is validated, the codec's allocations are bounded by
+ * the input size and the decompression limit. Stateless.
  *
  * <p>Producers use two snappy formats. Java clients write frames with this layout:
  *
@@ -16,9 +16,10 @@ import java.nio.ByteBuffer;
  *  16  chunks   int32 size, then a snappy block of that size
  * </pre>
  *
- * Some other clients write a single snappy block without a frame. A block starts with its decompressed length as an
- * unsigned varint. Frames may be concatenated. The codec recurses on each frame header, so
- * consecutive headers could overflow the stack. This class therefore rejects a frame header that directly follows another frame header.
+ * Some other clients write a single snappy block without a frame. A block starts with its
+ * decompressed length as an unsigned varint. Frames may be concatenated. The codec recurses on each
+ * frame header, so consecutive headers could overflow the stack. This class therefore rejects a
+ * frame header that directly follows another frame header.
  */
 final class SnappyFrames {
   private static final long FRAME_MAGIC = 0x82_53_4E_41_50_50_59_00L;
@@ -30,7 +31,8 @@ final class SnappyFrames {
   /**
    * Checks the declared lengths.
    *
-   * @param data the compressed bytes, from position to limit; the position and limit are not changed
+   * @param data the compressed bytes, from position to limit; the position and limit are not
+   *     changed
    * @param maxBytes the maximum decompressed size of a block
    * @throws InvalidBatchException if a length is impossible or exceeds the limit
    */

@@ -15,11 +15,14 @@ public record Bounded<T>(T value, @Nullable ScanRemainder remainder) {
   /**
    * Describes the work that remained when a scan stopped early.
    *
-   * @param unsearched the offsets that were not searched for out-of-order records. Such records could change the result. Null if the search completed and only the record counts are unknown.
+   * @param unsearched the offsets that were not searched for out-of-order records. Such records
+   *     could change the result. Null if the search completed and only the record counts are
+   *     unknown.
    * @param countsUnknown whether the record counts of a time window could not be determined
    * @param remainingOffsets how many offsets must still be scanned for an exact result
    * @param remainingBytes the estimated size of the remaining offsets, or 0 if nothing was fetched
-   * @param maxLatenessReached whether the search went far enough to find every record whose timestamp is out of order by at most the maximum lateness that the request specified
+   * @param maxLatenessReached whether the search went far enough to find every record whose
+   *     timestamp is out of order by at most the maximum lateness that the request specified
    * @param resumeToken lets a repeated request continue the scan where it stopped
    */
   public record ScanRemainder(

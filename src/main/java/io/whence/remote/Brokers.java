@@ -30,7 +30,7 @@ public interface Brokers {
   long EARLIEST_PENDING_UPLOAD = -6;
 
   /** Queues a ListOffsets request, which is sent by the next {@link #flush}. */
-  CompletableFuture<Listed> listOffset(Target target, long timestampMs, Duration timeout);
+  CompletableFuture<ListedOffset> listOffset(Target target, long timestampMs, Duration timeout);
 
   /** Queues a Fetch request, which is sent by the next {@link #flush}. */
   CompletableFuture<FetchedBatches> fetch(
@@ -48,12 +48,13 @@ public interface Brokers {
    * A ListOffsets result.
    *
    * @param offset negative if the broker found nothing
-   * @param leaderEpoch the current leader epoch, if the request was for {@link #LATEST}; negative if unknown
+   * @param leaderEpoch the current leader epoch, if the request was for {@link #LATEST}; negative
+   *     if unknown
    */
-  record Listed(long offset, long timestampMs, int leaderEpoch) {
-    public static final Listed NONE = new Listed(-1, -1);
+  record ListedOffset(long offset, long timestampMs, int leaderEpoch) {
+    public static final ListedOffset NONE = new ListedOffset(-1, -1);
 
-    public Listed(long offset, long timestampMs) {
+    public ListedOffset(long offset, long timestampMs) {
       this(offset, timestampMs, -1);
     }
   }

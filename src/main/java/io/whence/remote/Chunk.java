@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The complete, validated record batches that one Fetch response returned for a partition. A batch is <i>visible</i> unless it is a control
- * batch or belongs to an aborted transaction. Not thread-safe.
+ * The complete, validated record batches that one Fetch response returned for a partition. A batch
+ * is <i>visible</i> unless it is a control batch or belongs to an aborted transaction. Not
+ * thread-safe.
  */
 final class Chunk {
   private final ByteBuffer bytes;
@@ -97,8 +98,11 @@ final class Chunk {
     return visiblePositions.size();
   }
 
-  /** Passes the visible records to a scan, if the next offset that the scan needs is within this chunk. */
-  void feed(Scan scan, RecordCursor records, Cancellation cancellation) {
+  /**
+   * Passes the visible records to a scan, if the next offset that the scan needs is within this
+   * chunk.
+   */
+  void passRecordsTo(Scan scan, RecordCursor records, Cancellation cancellation) {
     if (!scan.isPending() || !covers(scan.position())) {
       return;
     }

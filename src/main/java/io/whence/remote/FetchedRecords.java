@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Looks up records by offset in the result of one fetch. Offsets must be requested in ascending order, because the batches are decoded one at a time. Not
- * thread-safe.
+ * Looks up records by offset in the result of one fetch. Offsets must be requested in ascending
+ * order, because the batches are decoded one at a time. Not thread-safe.
  */
 public final class FetchedRecords {
   private final Chunk chunk;
@@ -27,9 +27,11 @@ public final class FetchedRecords {
   }
 
   /**
-   * Returns the record at an offset, if there is one. The offset must be within the fetched batches, and must not be less than the offset passed to the previous call.
+   * Returns the record at an offset, if there is one. The offset must be within the fetched
+   * batches, and must not be less than the offset passed to the previous call.
    */
-  public Optional<RecordStamp> at(long offset, RecordCursor cursor, Cancellation cancellation) {
+  public Optional<RecordStamp> recordAt(
+      long offset, RecordCursor cursor, Cancellation cancellation) {
     while (true) {
       RecordStamp next = decoded.peek();
       if (next == null && nextBatch < chunk.visibleBatchCount()) {

@@ -18,9 +18,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the data that one client request has read from a partition's leader: ListOffsets results and <i>scans</i> (sequential reads of an offset range). Not thread-safe.
+ * Holds the data that one client request has read from a partition's leader: ListOffsets results
+ * and <i>scans</i> (sequential reads of an offset range). Not thread-safe.
  *
- * <p>If a method needs data that has not been read yet, it queues a broker request for the next <i>round</i> (a set of broker requests that are sent together) and throws {@link ResponsePending}. The log start and end offsets do not change once they are known, so all lookups of the client request see the same offset range.
+ * <p>If a method needs data that has not been read yet, it queues a broker request for the next
+ * <i>round</i> (a set of broker requests that are sent together) and throws {@link
+ * ResponsePending}. The log start and end offsets do not change once they are known, so all lookups
+ * of the client request see the same offset range.
  */
 public final class RemoteLog {
   /**
@@ -48,7 +52,7 @@ public final class RemoteLog {
   private final RemoteReads request;
   private final Brokers brokers;
   private final Brokers.Target target;
-  private final Map<Long, Brokers.Listed> listedOffsets = new HashMap<>();
+  private final Map<Long, Brokers.ListedOffset> listedOffsets = new HashMap<>();
   private final Set<Long> pendingTimestamps = new LinkedHashSet<>();
   private final Map<Scan.Spec, Scan> scans = new LinkedHashMap<>();
 
@@ -65,7 +69,7 @@ public final class RemoteLog {
    * Set if the client lacks the Read ACL. Only scans fail then, because ListOffsets needs only the
    * Describe ACL.
    */
-  private @Nullable WhenceException readDenied;
+  private @Nullable WhenceException readDeniedError;
 
   /**
    * The most recently fetched batches. They are kept until the next round, because a lookup often
@@ -77,7 +81,7 @@ public final class RemoteLog {
   private boolean searchedByTime;
 
   private int minFetchBytes = FIRST_FETCH_BYTES;
-  private int probes;
+  private int probeCount;
   private long sampledBytes;
   private long sampledOffsets;
   private @Nullable Long stalledSinceNanos;
@@ -106,13 +110,13 @@ public final class RemoteLog {
   LogBounds bounds() {
     if (bounds == null) {
       var unused = listOffset(Brokers.LATEST);
-      throw pending(() -> bounds != null);
+      throw pendingOrFailure(() -> bounds != null);
     }
     return bounds;
   }
 
-  Brokers.Listed listOffset(long timestampMs) {
-    Brokers.Listed result = listedOffsets.get(timestampMs);
+  Brokers.ListedOffset listOffset(long timestampMs) {
+    Brokers.ListedOffset result = listedOffsets.get(timestampMs);
     if (result != null) {
       return result;
     }
@@ -121,7 +125,7 @@ public final class RemoteLog {
       throw limitExceeded(MAX_TIMESTAMPS + " ListOffsets requests");
     }
     pendingTimestamps.add(timestampMs);
-    throw pending(() -> listedOffsets.containsKey(timestampMs));
+    throw pendingOrFailure(() -> listedOffsets.containsKey(timestampMs));
   }
 
   /** Returns a scan once it has completed or stopped. The range is clamped to the bounds. */
@@ -130,21 +134,22 @@ public final class RemoteLog {
   }
 
   /**
-   * Returns a scan once it has completed or stopped. The scan stops early at the first record whose timestamp exceeds the maximum timestamp in {@code horizon}.
+   * Returns a scan once it has completed or stopped. The scan stops early at the first record whose
+   * timestamp exceeds the maximum timestamp in {@code horizon}.
    */
   Scan scan(Scan.Purpose purpose, long from, long to, TimeFilter filter, Scan.Horizon horizon) {
-    Scan scan = scans.computeIfAbsent(spec(purpose, from, to, filter, horizon), this::start);
+    Scan scan = scans.computeIfAbsent(spec(purpose, from, to, filter, horizon), this::startScan);
     passiveScans.remove(scan);
-    feed(scan);
-    if (readDenied != null && !scan.isComplete()) {
-      scan.stop(readDenied.getMessage());
-      throw readDenied;
+    passFetchedRecordsTo(scan);
+    if (readDeniedError != null && !scan.isComplete()) {
+      scan.stop(readDeniedError.getMessage());
+      throw readDeniedError;
     }
     if (failure != null && failure.reason().isRetriable() && !scan.isProbe()) {
       scan.stop(failure.getMessage());
     }
     if (scan.isPending()) {
-      throw pending(() -> !scan.isPending());
+      throw pendingOrFailure(() -> !scan.isPending());
     }
     return scan;
   }
@@ -153,13 +158,13 @@ public final class RemoteLog {
    * Registers a counting scan that the lookup will probably request later, so that the scan can
    * reuse the batches that are fetched for probes.
    */
-  void anticipateCount(long from, long to, TimeFilter filter) {
+  void registerPassiveCountScan(long from, long to, TimeFilter filter) {
     Scan.Spec spec = spec(Scan.Purpose.COUNT, from, to, filter, Scan.Horizon.NONE);
     if (!scans.containsKey(spec)) {
-      Scan scan = start(spec);
+      Scan scan = startScan(spec);
       scans.put(spec, scan);
       passiveScans.add(scan);
-      feed(scan);
+      passFetchedRecordsTo(scan);
     }
   }
 
@@ -173,27 +178,29 @@ public final class RemoteLog {
         horizon);
   }
 
-  private Scan start(Scan.Spec spec) {
+  private Scan startScan(Scan.Spec spec) {
     ResumeTokens resumeTokens = limits().resumed();
     return resumeTokens == null
         ? new Scan(spec, spec.from(), new RecordSummary())
         : resumeTokens.start(target, spec);
   }
 
-  private RuntimeException pending(BooleanSupplier ready) {
+  private RuntimeException pendingOrFailure(BooleanSupplier ready) {
     return failure != null
         ? failure
         : new ResponsePending(() -> failure != null || ready.getAsBoolean());
   }
 
-  private void feed(Scan scan) {
+  private void passFetchedRecordsTo(Scan scan) {
     if (chunk != null && failure == null) {
-      chunk.feed(scan, request.cursor(), request.cancellation());
+      chunk.passRecordsTo(scan, request.cursor(), request.cancellation());
     }
   }
 
   /**
-   * Releases the previous round's batches and adds this partition's pending ListOffsets requests to a new round. If the log end offset is known but the log start offset is not, this method also adds a request for the log start offset.
+   * Releases the previous round's batches and adds this partition's pending ListOffsets requests to
+   * a new round. If the log end offset is known but the log start offset is not, this method also
+   * adds a request for the log start offset.
    */
   void planLookups(Round round) {
     chunk = null;
@@ -210,11 +217,11 @@ public final class RemoteLog {
             searchedByTime |= timestampMs >= 0;
           });
     }
-    Brokers.Listed end = listedOffsets.get(Brokers.LATEST);
+    Brokers.ListedOffset end = listedOffsets.get(Brokers.LATEST);
     if (bounds != null || end == null) {
       return;
     }
-    if (readDenied == null) {
+    if (readDeniedError == null) {
       // Unlike ListOffsets, a fetch also verifies the topic ID and read access.
       round.fetch(
           this,
@@ -233,7 +240,7 @@ public final class RemoteLog {
 
   private void boundsFetchFailed(WhenceException cause) {
     if (cause.reason() == ErrorReason.NOT_AUTHORIZED) {
-      readDenied =
+      readDeniedError =
           error(
               ErrorReason.NOT_AUTHORIZED,
               "cannot be fetched: "
@@ -250,11 +257,13 @@ public final class RemoteLog {
    * Returns whether Kafka has denied a fetch. The result is valid once the log bounds are known.
    */
   boolean lacksReadAcl() {
-    return readDenied != null;
+    return readDeniedError != null;
   }
 
-  /** Copies the timestamps of the records around an offset, if the last fetch included that offset. */
-  Optional<TimestampBlock> copyFetched(long offset) {
+  /**
+   * Copies the timestamps of the records around an offset, if the last fetch included that offset.
+   */
+  Optional<TimestampBlock> copyFetchedTimestamps(long offset) {
     return chunk == null || !chunk.covers(offset)
         ? Optional.empty()
         : Optional.of(
@@ -263,8 +272,8 @@ public final class RemoteLog {
   }
 
   void requireReadAccess() {
-    if (readDenied != null) {
-      throw readDenied;
+    if (readDeniedError != null) {
+      throw readDeniedError;
     }
   }
 
@@ -284,7 +293,10 @@ public final class RemoteLog {
     return minFetchBytes;
   }
 
-  /** Estimates the bytes needed to fetch the given number of offsets, based on the batches fetched so far. */
+  /**
+   * Estimates the bytes needed to fetch the given number of offsets, based on the batches fetched
+   * so far.
+   */
   double estimateBytes(long offsetCount) {
     return (double) offsetCount * (double) sampledBytes / (double) Math.max(1, sampledOffsets);
   }
@@ -312,18 +324,20 @@ public final class RemoteLog {
                   RemoteReads.MAX_ROUND_BYTES);
       return true;
     }
-    if (scan.isExemptFromBudget() && ++probes > MAX_PROBES) {
+    if (scan.isExemptFromBudget() && ++probeCount > MAX_PROBES) {
       throw limitExceeded(MAX_PROBES + " separate fetches");
     }
     sampledBytes += batches.sizeBytes();
     sampledOffsets += batches.offsetCount();
     chunk = batches;
-    scans.values().forEach(this::feed);
+    scans.values().forEach(this::passFetchedRecordsTo);
     return true;
   }
 
   /**
-   * Fails if the log start offset has advanced since a ListOffsets request by timestamp. ListOffsets skips deleted records, so if records were deleted after the log bounds were read, the returned offset may not be the first match within those bounds.
+   * Fails if the log start offset has advanced since a ListOffsets request by timestamp.
+   * ListOffsets skips deleted records, so if records were deleted after the log bounds were read,
+   * the returned offset may not be the first match within those bounds.
    */
   private void requireUnchangedLogStart(FetchedBatches fetched) {
     if (searchedByTime && fetched.logStartOffset() > bounds().logStartOffset()) {

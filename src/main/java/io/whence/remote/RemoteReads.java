@@ -15,11 +15,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the ListOffsets and Fetch requests that one client request needs. They are sent to the brokers in <i>rounds</i>, which are sets of requests that are sent together. The total number of bytes that the client request may fetch is its <i>scan budget</i>.
+ * Schedules the ListOffsets and Fetch requests that one client request needs. They are sent to the
+ * brokers in <i>rounds</i>, which are sets of requests that are sent together. The total number of
+ * bytes that the client request may fetch is its <i>scan budget</i>.
  *
- * <p><i>Probes</i>, the short scans that locate a single record, run first because they determine the offsets in the response. Scans that count records come next, and searches for late (out-of-order)
- * records come last. Counts and searches continue only while their estimated size fits the
- * remaining budget. Not thread-safe.
+ * <p><i>Probes</i>, the short scans that locate a single record, run first because they determine
+ * the offsets in the response. Scans that count records come next, and searches for late
+ * (out-of-order) records come last. Counts and searches continue only while their estimated size
+ * fits the remaining budget. Not thread-safe.
  */
 public final class RemoteReads {
   static final int MAX_ROUND_BYTES = 16 << 20;
@@ -30,14 +33,16 @@ public final class RemoteReads {
   private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * Scans that count records may always use the first 1/16 of the budget. After that, a scan stops if its estimated size is too large for the remaining budget.
+   * Scans that count records may always use the first 1/16 of the budget. After that, a scan stops
+   * if its estimated size is too large for the remaining budget.
    */
-  private static final int SAMPLE_DIVISOR = 16;
+  private static final int GUARANTEED_COUNT_BUDGET_DIVISOR = 16;
 
   /**
-   * A search for late records may use 1/32 of the budget even if it cannot finish, because most late records of a time window are stored shortly after the window's in-order records.
+   * A search for late records may use 1/32 of the budget even if it cannot finish, because most
+   * late records of a time window are stored shortly after the window's in-order records.
    */
-  private static final int NEARBY_DIVISOR = 32;
+  private static final int GUARANTEED_SEARCH_BUDGET_DIVISOR = 32;
 
   private final ScanLimits limits;
   private final Brokers.Limits sourceLimits;
@@ -53,11 +58,11 @@ public final class RemoteReads {
   private long probedBytes;
   private int roundBytes = 2 * SCAN_FETCH_BYTES;
   private long roundStartNanos;
-  private boolean stalled;
+  private boolean backoffNeeded;
 
   /** A scan that needs another fetch. */
   private record PendingScan(RemoteLog log, Scan scan) {
-    double estimate() {
+    double estimatedBytes() {
       return log.estimateBytes(scan.expectedOffsets());
     }
 
@@ -75,7 +80,9 @@ public final class RemoteReads {
   }
 
   /**
-   * Opens a partition for reading from its leader. {@code bounds} restricts reads to the oldest offsets of the log, which the local index does not cover. If it is null, the whole log can be read.
+   * Opens a partition for reading from its leader. {@code bounds} restricts reads to the oldest
+   * offsets of the log, which the local index does not cover. If it is null, the whole log can be
+   * read.
    */
   public RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
     RemoteLog log = new RemoteLog(this, brokers, target, bounds);
@@ -97,7 +104,8 @@ public final class RemoteReads {
 
   /**
    * Plans the next round, which the caller must {@link #release}. Returns empty if the caller
-   * should back off first, because a leader is throttling or other requests are using all of the memory for fetch responses.
+   * should back off first, because a leader is throttling or other requests are using all of the
+   * memory for fetch responses.
    */
   public Optional<Round> nextRound() {
     if (elapsedNanos() > availableNanos / 10 * 9) {
@@ -106,8 +114,8 @@ public final class RemoteReads {
               ErrorReason.LEADER_UNAVAILABLE, "the deadline is too close; retry with a longer one");
       logs.forEach(log -> log.fail(deadlineError));
     }
-    if (stalled) {
-      stalled = false;
+    if (backoffNeeded) {
+      backoffNeeded = false;
       return Optional.empty();
     }
     // Use at most half of the remaining time, so that an unresponsive leader fails only its own
@@ -120,16 +128,20 @@ public final class RemoteReads {
       log.planLookups(round);
       log.nextScan().ifPresent(scan -> pendingScans.add(new PendingScan(log, scan)));
     }
-    addFetches(round, probes(pendingScans), roundBytes);
+    addFetches(round, selectProbes(pendingScans), roundBytes);
     if (round.isEmpty() && !pendingScans.isEmpty()) {
       Scan.Purpose purposeToRun =
           pendingScans.stream()
               .map(PendingScan::purpose)
               .min(Comparator.naturalOrder())
               .orElseThrow();
-      long guaranteedBytes = sampleBytesLeft(purposeToRun);
-      long limit = Math.min(budget - spentBytes, guaranteedBytes > 0 ? guaranteedBytes : roundBytes);
-      addFetches(round, admit(pendingScans, purposeToRun), (int) Math.min(roundBytes, limit));
+      long guaranteedBytes = remainingGuaranteedBytes(purposeToRun);
+      long limit =
+          Math.min(budget - spentBytes, guaranteedBytes > 0 ? guaranteedBytes : roundBytes);
+      addFetches(
+          round,
+          selectScansWithinBudget(pendingScans, purposeToRun),
+          (int) Math.min(roundBytes, limit));
     }
     roundStartNanos = System.nanoTime();
     return sourceLimits.memory().tryAcquire(round.requestedBytes())
@@ -157,10 +169,10 @@ public final class RemoteReads {
   }
 
   /**
-   * Selects the probes for a round. A background poll of consumer lag may fetch only a limited number of bytes for probes, so the partitions
-   * with the largest lag are probed first.
+   * Selects the probes for a round. A background poll of consumer lag may fetch only a limited
+   * number of bytes for probes, so the partitions with the largest lag are probed first.
    */
-  private List<PendingScan> probes(List<PendingScan> pendingScans) {
+  private List<PendingScan> selectProbes(List<PendingScan> pendingScans) {
     Stream<PendingScan> budgetExempt =
         pendingScans.stream().filter(pending -> pending.scan().isExemptFromBudget());
     if (!limits.polling()) {
@@ -177,31 +189,35 @@ public final class RemoteReads {
    * Returns how many more bytes the scans with the given purpose may fetch regardless of their
    * estimated size.
    */
-  private long sampleBytesLeft(Scan.Purpose purpose) {
+  private long remainingGuaranteedBytes(Scan.Purpose purpose) {
     return switch (purpose) {
       case FIRST, PROBE -> budget - spentBytes;
-      case COUNT -> budget / SAMPLE_DIVISOR + 1 - spentBytes;
+      case COUNT -> budget / GUARANTEED_COUNT_BUDGET_DIVISOR + 1 - spentBytes;
       // A client that resumes a search intends to finish it in later requests.
       case SEARCH ->
           limits.resumed() == null
-              ? budget / NEARBY_DIVISOR + 1 - searchedBytes
+              ? budget / GUARANTEED_SEARCH_BUDGET_DIVISOR + 1 - searchedBytes
               : budget - spentBytes;
     };
   }
 
-  /** Returns the scans that should continue, in the order in which to run them. Stops scans if the remaining budget or time is too small for them. */
-  private List<PendingScan> admit(List<PendingScan> pendingScans, Scan.Purpose purposeToRun) {
+  /**
+   * Returns the scans that should continue, in the order in which to run them. Stops scans if the
+   * remaining budget or time is too small for them.
+   */
+  private List<PendingScan> selectScansWithinBudget(
+      List<PendingScan> pendingScans, Scan.Purpose purposeToRun) {
     if (spentBytes >= budget) {
-      return stop(pendingScans, overBudget());
+      return stop(pendingScans, overBudgetMessage());
     }
     if (elapsedNanos() > Math.min(availableNanos / 2, MAX_SCAN_NANOS)) {
       return stop(pendingScans, "the scan ran out of time");
     }
     List<PendingScan> candidates =
         pendingScans.stream().filter(pending -> pending.purpose() == purposeToRun).toList();
-    if (sampleBytesLeft(purposeToRun) > 0) {
+    if (remainingGuaranteedBytes(purposeToRun) > 0) {
       return candidates.stream()
-          .sorted(Comparator.comparingInt(pending -> pending.scan().fetches()))
+          .sorted(Comparator.comparingInt(pending -> pending.scan().fetchCount()))
           .toList();
     }
     double remainingBytes = (double) (budget - spentBytes);
@@ -209,17 +225,19 @@ public final class RemoteReads {
     // twice the remaining budget.
     double tolerance = purposeToRun == Scan.Purpose.COUNT ? 2 : 1;
     boolean allMayFit =
-        candidates.stream().mapToDouble(PendingScan::estimate).sum() <= tolerance * remainingBytes;
+        candidates.stream().mapToDouble(PendingScan::estimatedBytes).sum()
+            <= tolerance * remainingBytes;
     List<PendingScan> withinBudget =
         candidates.stream()
             .filter(
-                pending -> allMayFit || pending.estimate() <= remainingBytes / candidates.size())
-            .sorted(Comparator.comparingDouble(PendingScan::estimate))
+                pending ->
+                    allMayFit || pending.estimatedBytes() <= remainingBytes / candidates.size())
+            .sorted(Comparator.comparingDouble(PendingScan::estimatedBytes))
             .toList();
-    return withinBudget.isEmpty() ? stop(candidates, overBudget()) : withinBudget;
+    return withinBudget.isEmpty() ? stop(candidates, overBudgetMessage()) : withinBudget;
   }
 
-  private String overBudget() {
+  private String overBudgetMessage() {
     return "the scan exceeds the request's budget of " + budget + " bytes";
   }
 
@@ -236,7 +254,7 @@ public final class RemoteReads {
       if (!pending.scan().isExemptFromBudget()) {
         int share =
             Math.min(remainingBytes, Math.max(SCAN_FETCH_BYTES, maxBytes / pendingScans.size()));
-        bytes = Math.max(bytes, (int) Math.min(share, pending.estimate() + bytes));
+        bytes = Math.max(bytes, (int) Math.min(share, pending.estimatedBytes() + bytes));
       }
       addFetch(round, pending.log(), pending.scan(), bytes);
       remainingBytes -= bytes;
@@ -254,10 +272,11 @@ public final class RemoteReads {
           spentBytes += budgetExempt ? 0 : fetched.bytes().remaining();
           searchedBytes +=
               scan.spec().purpose() == Scan.Purpose.SEARCH ? fetched.bytes().remaining() : 0;
-          stalled |= !log.processFetchResponse(scan, fetched);
+          backoffNeeded |= !log.processFetchResponse(scan, fetched);
         },
         failure -> {
-          // If the leader is slow or throttled, stop only this scan, so that the lookup can still return a result, without optional values such as record counts.
+          // If the leader is slow or throttled, stop only this scan, so that the lookup can still
+          // return a result, without optional values such as record counts.
           if (!scan.isProbe() && failure.reason() == ErrorReason.LEADER_UNAVAILABLE) {
             scan.stop(failure.getMessage());
           } else {

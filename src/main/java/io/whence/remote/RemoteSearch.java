@@ -16,16 +16,17 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a partition's log on its leader, through a {@link RemoteLog}. Only records that a consumer would receive are considered. ListOffsets is used only to find where a
- * scan can start, and every returned record is verified by a fetch. A <i>late</i> record has an
- * older timestamp than a record before it. Methods throw {@link ResponsePending} if they need a
- * broker response. Not thread-safe.
+ * Searches a partition's log on its leader, through a {@link RemoteLog}. Only records that a
+ * consumer would receive are considered. ListOffsets is used only to find where a scan can start,
+ * and every returned record is verified by a fetch. A <i>late</i> record has an older timestamp
+ * than a record before it. Methods throw {@link ResponsePending} if they need a broker response.
+ * Not thread-safe.
  */
 public final class RemoteSearch {
   /** The error metadata key that marks an incomplete scan. */
-  private static final String UNSCANNED = "unscanned_offsets";
+  private static final String UNSCANNED_OFFSETS_KEY = "unscanned_offsets";
 
-  private static final int PROBE_GROWTH = 8;
+  private static final int RANGE_GROWTH_FACTOR = 8;
 
   private final RemoteLog log;
   private final ErrorReason unindexedReason;
@@ -44,17 +45,21 @@ public final class RemoteSearch {
   }
 
   public static boolean isIncomplete(WhenceException failure) {
-    return failure.metadata().containsKey(UNSCANNED);
+    return failure.metadata().containsKey(UNSCANNED_OFFSETS_KEY);
   }
 
   /**
-   * Returns whether the failure is an incomplete scan or an unavailable leader. After such a failure, the caller may still return a result without optional values such as record counts.
+   * Returns whether the failure is an incomplete scan or an unavailable leader. After such a
+   * failure, the caller may still return a result without optional values such as record counts.
    */
   public static boolean isUnavailable(WhenceException failure) {
     return isIncomplete(failure) || failure.reason() == ErrorReason.LEADER_UNAVAILABLE;
   }
 
-  /** Returns whether a lookup failed because Whence lacks the Read ACL on the topic. The log's start and end offsets are still known in that case. */
+  /**
+   * Returns whether a lookup failed because Whence lacks the Read ACL on the topic. The log's start
+   * and end offsets are still known in that case.
+   */
   public static boolean isReadDenied(WhenceException failure) {
     return failure.metadata().containsKey(RemoteLog.MISSING_ACL);
   }
@@ -119,13 +124,13 @@ public final class RemoteSearch {
    * through increasingly large ranges.
    */
   public Optional<RecordStamp> lastBefore(long offset, TimeFilter filter) {
-    return lastIn(bounds().logStartOffset(), Math.min(offset, end()), filter);
+    return lastMatchInRange(bounds().logStartOffset(), Math.min(offset, end()), filter);
   }
 
-  private Optional<RecordStamp> lastIn(long start, long end, TimeFilter filter) {
+  private Optional<RecordStamp> lastMatchInRange(long start, long end, TimeFilter filter) {
     long to = end;
     // Start with two offsets, which is enough for a record and its commit marker.
-    for (long width = 2; to > start; width = Math.max(width, width * PROBE_GROWTH)) {
+    for (long width = 2; to > start; width = Math.max(width, width * RANGE_GROWTH_FACTOR)) {
       long from = Math.max(start, to - width);
       Optional<RecordStamp> match =
           requireComplete(log.scan(Scan.Purpose.PROBE, from, to, filter)).lastMatch();
@@ -147,7 +152,8 @@ public final class RemoteSearch {
       return end();
     }
     long listedOffset = log.listOffset(timestampMs).offset();
-    return Math.min(end(), Math.max(start, listedOffset >= 0 ? listedOffset : fallbackLowerBound(timestampMs)));
+    return Math.min(
+        end(), Math.max(start, listedOffset >= 0 ? listedOffset : fallbackLowerBound(timestampMs)));
   }
 
   /**
@@ -155,14 +161,14 @@ public final class RemoteSearch {
    * because the broker searches only the first segment that might contain one.
    */
   private long fallbackLowerBound(long timestampMs) {
-    Brokers.Listed largest = log.listOffset(Brokers.MAX_TIMESTAMP);
+    Brokers.ListedOffset largest = log.listOffset(Brokers.MAX_TIMESTAMP);
     if (largest.offset() >= 0 && largest.timestampMs() < timestampMs) {
       return end();
     }
     // Old brokers do not report the maximum timestamp, and neither does a leader whose newest
     // record is not yet replicated. Instead, call ListOffsets with the last record's timestamp if
     // that is earlier than the target, because the result is also a valid lower bound.
-    return lastBefore(end(), TimeFilter.TIMED)
+    return lastBefore(end(), TimeFilter.HAS_TIMESTAMP)
         .map(
             last ->
                 last.timestampMs() < timestampMs ? log.listOffset(last.timestampMs()).offset() : 0)
@@ -170,7 +176,7 @@ public final class RemoteSearch {
   }
 
   /** Returns an offset below which no record has a timestamp later than {@code timestampMs}. */
-  private long boundAfter(long timestampMs) {
+  private long lowerBoundAfter(long timestampMs) {
     return timestampMs == Long.MAX_VALUE ? end() : lowerBound(timestampMs + 1);
   }
 
@@ -178,18 +184,23 @@ public final class RemoteSearch {
   public long largestTimestampMs(long floorMs) {
     long largestSoFarMs =
         Math.max(
-            floorMs, lastBefore(end(), TimeFilter.TIMED).map(RecordStamp::timestampMs).orElse(-1L));
+            floorMs,
+            lastBefore(end(), TimeFilter.HAS_TIMESTAMP).map(RecordStamp::timestampMs).orElse(-1L));
     if (largestSoFarMs < 0) {
       return floorMs;
     }
     // The broker's maximum may belong to a transaction marker or an aborted record, so verify it
     // with a fetch.
-    Brokers.Listed brokerMaximum = log.listOffset(Brokers.MAX_TIMESTAMP);
-    long offset = brokerMaximum.timestampMs() > largestSoFarMs ? log.listOffset(brokerMaximum.timestampMs()).offset() : -1;
+    Brokers.ListedOffset brokerMaximum = log.listOffset(Brokers.MAX_TIMESTAMP);
+    long offset =
+        brokerMaximum.timestampMs() > largestSoFarMs
+            ? log.listOffset(brokerMaximum.timestampMs()).offset()
+            : -1;
     if (offset >= 0) {
-      largestSoFarMs = Math.max(largestSoFarMs, firstFrom(offset).map(RecordStamp::timestampMs).orElse(-1L));
+      largestSoFarMs =
+          Math.max(largestSoFarMs, firstFrom(offset).map(RecordStamp::timestampMs).orElse(-1L));
     }
-    return Math.max(largestSoFarMs, summarize(boundAfter(largestSoFarMs), end()).maxMs());
+    return Math.max(largestSoFarMs, summarize(lowerBoundAfter(largestSoFarMs), end()).maxMs());
   }
 
   /** Summarizes {@code [from, to)}, or fails if the scan stops early. */
@@ -226,12 +237,12 @@ public final class RemoteSearch {
     Optional<RecordStamp> first = firstAtOrAfter(0, window.fromMs());
     long start = first.map(RecordStamp::offset).orElse(end());
     if (!resumed && start < expectedSplitOffset) {
-      log.anticipateCount(start, expectedSplitOffset, filter);
+      log.registerPassiveCountScan(start, expectedSplitOffset, filter);
     }
     // If the client accepts an inexact result, split the scan at the first record after the window.
     // The offsets before the split are needed only for the record counts.
     long splitOffset = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
-    Optional<RecordStamp> last = lastIn(start, splitOffset, filter);
+    Optional<RecordStamp> last = lastMatchInRange(start, splitOffset, filter);
     Scan inOrder =
         log.scan(resumed ? Scan.Purpose.SEARCH : Scan.Purpose.COUNT, start, splitOffset, filter);
     Scan lateSearch = searchLateRecords(splitOffset, filter, horizon);
@@ -253,8 +264,8 @@ public final class RemoteSearch {
   }
 
   /**
-   * Returns the <i>horizon</i>, the point at which the search for late records ends. It is the first record whose timestamp is at least
-   * the window's end plus the request's maximum lateness.
+   * Returns the <i>horizon</i>, the point at which the search for late records ends. It is the
+   * first record whose timestamp is at least the window's end plus the request's maximum lateness.
    */
   private Scan.Horizon horizon(TimeWindow window) {
     OptionalLong latenessMs = log.limits().maxLatenessMs();
@@ -262,7 +273,7 @@ public final class RemoteSearch {
       return Scan.Horizon.NONE;
     }
     long maxMs = window.toMs() - 1 + latenessMs.getAsLong();
-    return new Scan.Horizon(maxMs, boundAfter(maxMs));
+    return new Scan.Horizon(maxMs, lowerBoundAfter(maxMs));
   }
 
   /**
@@ -306,7 +317,7 @@ public final class RemoteSearch {
               + ". Raise scan.max_bytes, set scan.allow_bounded for a window or at_or_before, or index this range with the source's start setting",
           "first_offset",
           end(),
-          UNSCANNED,
+          UNSCANNED_OFFSETS_KEY,
           scan.remainingOffsets());
     }
     return scan.summary();

@@ -10,16 +10,23 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes and decodes resume tokens. A token records how far the scans of a partition's log have progressed. The client sends it with its next request to continue those scans, so the server does not have to keep any state. Not thread-safe.
+ * Encodes and decodes resume tokens. A token records how far the scans of a partition's log have
+ * progressed. The client sends it with its next request to continue those scans, so the server does
+ * not have to keep any state. Not thread-safe.
  */
 public final class ResumeTokens {
   private static final byte VERSION = 1;
-  private static final int MAX_SCAN_BYTES = 160;
+  private static final int MAX_ENCODED_BYTES_PER_SCAN = 160;
 
-  private final Map<Key, Progress> saved = new HashMap<>();
+  private final Map<Key, Progress> savedProgress = new HashMap<>();
 
   private record Key(
-      UUID topicId, int topicHash, int partition, boolean committed, long from, TimeFilter filter) {
+      UUID topicId,
+      int topicHash,
+      int partition,
+      boolean readCommitted,
+      long from,
+      TimeFilter filter) {
     static Key of(Brokers.Target target, Scan.Spec spec) {
       return new Key(
           target.topicId().uuid(),
@@ -53,7 +60,7 @@ public final class ResumeTokens {
                 new TimeFilter(in.getLong(), in.getLong()));
         Progress progress = new Progress(in.getLong(), new RecordSummary());
         progress.summary().read(in);
-        saved.put(key, progress);
+        savedProgress.put(key, progress);
       }
       return true;
     } catch (BufferUnderflowException e) {
@@ -64,7 +71,7 @@ public final class ResumeTokens {
   /** Starts a scan, at its saved position if there is one. */
   Scan start(Brokers.Target target, Scan.Spec spec) {
     boolean resumable = spec.purpose() == Scan.Purpose.SEARCH && spec.from() < spec.to();
-    Progress progress = resumable ? saved.remove(Key.of(target, spec)) : null;
+    Progress progress = resumable ? savedProgress.remove(Key.of(target, spec)) : null;
     return progress == null || progress.position() < spec.from() || progress.position() > spec.to()
         ? new Scan(spec, spec.from(), new RecordSummary())
         : new Scan(spec, progress.position(), progress.summary());
@@ -72,12 +79,13 @@ public final class ResumeTokens {
 
   static ByteBuffer encode(Brokers.Target target, List<Scan> scans) {
     ByteBuffer out =
-        ByteBuffer.allocate(1 + scans.size() * MAX_SCAN_BYTES + Integer.BYTES).put(VERSION);
+        ByteBuffer.allocate(1 + scans.size() * MAX_ENCODED_BYTES_PER_SCAN + Integer.BYTES)
+            .put(VERSION);
     for (Scan scan : scans) {
       Key key = Key.of(target, scan.spec());
       out.putLong(key.topicId().getMostSignificantBits())
           .putLong(key.topicId().getLeastSignificantBits());
-      out.putInt(key.topicHash()).putInt(key.partition()).put((byte) (key.committed() ? 1 : 0));
+      out.putInt(key.topicHash()).putInt(key.partition()).put((byte) (key.readCommitted() ? 1 : 0));
       out.putLong(key.from()).putLong(key.filter().minMs()).putLong(key.filter().maxMs());
       out.putLong(scan.position());
       scan.summary().write(out);

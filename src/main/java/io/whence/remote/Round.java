@@ -39,7 +39,7 @@ public final class Round {
     return requestedBytes;
   }
 
-  void listOffset(RemoteLog log, long timestampMs, Consumer<Brokers.Listed> onResponse) {
+  void listOffset(RemoteLog log, long timestampMs, Consumer<Brokers.ListedOffset> onResponse) {
     // Use READ_UNCOMMITTED when searching by timestamp. The result only determines where a scan
     // starts, and with READ_COMMITTED the broker would return no offset more often.
     Brokers.Target target =

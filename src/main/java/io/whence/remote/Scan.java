@@ -4,23 +4,27 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the progress of reading an offset range from a broker, which can take many fetches. A <i>probe</i> is a short scan
- * that locates a single record. Not thread-safe.
+ * Tracks the progress of reading an offset range from a broker, which can take many fetches. A
+ * <i>probe</i> is a short scan that locates a single record. Not thread-safe.
  */
 final class Scan {
   /**
-   * How many fetches a probe may send before they count against the request's byte budget. A probe usually needs a single fetch. It needs more only to skip a long run of aborted records or transaction markers.
+   * How many fetches a probe may send before they count against the request's byte budget. A probe
+   * usually needs a single fetch. It needs more only to skip a long run of aborted records or
+   * transaction markers.
    */
   private static final int BUDGET_EXEMPT_FETCHES = 3;
 
   private final Spec spec;
   private final RecordSummary summary;
   private long position;
-  private int fetches;
+  private int fetchCount;
   private boolean reachedHorizon;
   private @Nullable String stopReason;
 
-  /** The purpose of a scan. The constants are ordered from highest to lowest scheduling priority. */
+  /**
+   * The purpose of a scan. The constants are ordered from highest to lowest scheduling priority.
+   */
   enum Purpose {
     /** A probe that ends at the first match. */
     FIRST,
@@ -71,15 +75,17 @@ final class Scan {
   /** Returns how many offsets probably remain before the scan completes or reaches its horizon. */
   long expectedOffsets() {
     long offsetsToHorizon = spec.horizon().minOffset() - position;
-    return offsetsToHorizon < 0 ? remainingOffsets() : Math.min(remainingOffsets(), offsetsToHorizon);
+    return offsetsToHorizon < 0
+        ? remainingOffsets()
+        : Math.min(remainingOffsets(), offsetsToHorizon);
   }
 
   boolean reachedHorizon() {
     return reachedHorizon;
   }
 
-  int fetches() {
-    return fetches;
+  int fetchCount() {
+    return fetchCount;
   }
 
   boolean isComplete() {
@@ -95,7 +101,7 @@ final class Scan {
   }
 
   boolean isExemptFromBudget() {
-    return isProbe() && fetches < BUDGET_EXEMPT_FETCHES;
+    return isProbe() && fetchCount < BUDGET_EXEMPT_FETCHES;
   }
 
   @Nullable String stopReason() {
@@ -119,9 +125,11 @@ final class Scan {
     }
   }
 
-  /** Records that a fetch has completed, and that all records below {@code offset} have been read. */
+  /**
+   * Records that a fetch has completed, and that all records below {@code offset} have been read.
+   */
   void advanceTo(long offset) {
-    fetches++;
+    fetchCount++;
     if (!reachedHorizon) {
       position = Math.max(position, Math.min(offset, spec.to()));
     }

@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
  * The options that limit how much a request may fetch from the brokers when it scans a log.
  *
  * @param maxBytes the byte budget; empty for the source's default
- * @param allowBounded whether a lookup may return an inexact result if a scan stops early; see {@link Bounded}
- * @param resumed the progress of the scans of earlier requests; null unless the client is resuming them
- * @param polling whether the request is a background poll of consumer lag, for which even single-record fetches
- *     count against the source's byte budget
- * @param maxLatenessMs how far past the end of a time window to search for out-of-order records; empty for no
- *     limit
+ * @param allowBounded whether a lookup may return an inexact result if a scan stops early; see
+ *     {@link Bounded}
+ * @param resumed the progress of the scans of earlier requests; null unless the client is resuming
+ *     them
+ * @param polling whether the request is a background poll of consumer lag, for which even
+ *     single-record fetches count against the source's byte budget
+ * @param maxLatenessMs how far past the end of a time window to search for out-of-order records;
+ *     empty for no limit
  */
 public record ScanLimits(
     OptionalLong maxBytes,

@@ -6,7 +6,7 @@ public record TimeFilter(long minMs, long maxMs) {
   public static final TimeFilter ANY = new TimeFilter(Long.MIN_VALUE, Long.MAX_VALUE);
 
   /** Matches every record that has a timestamp. */
-  public static final TimeFilter TIMED = new TimeFilter(0, Long.MAX_VALUE);
+  public static final TimeFilter HAS_TIMESTAMP = new TimeFilter(0, Long.MAX_VALUE);
 
   boolean matches(long timestampMs) {
     return minMs <= timestampMs && timestampMs <= maxMs;

@@ -10,10 +10,15 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The offsets and timestamps of all visible records in {@code [startOffset, endOffset)}, copied from one fetch response. A record is <i>visible</i> if a consumer with the same isolation level would receive it. Immutable.
+ * The offsets and timestamps of all visible records in {@code [startOffset, endOffset)}, copied
+ * from one fetch response. A record is <i>visible</i> if a consumer with the same isolation level
+ * would receive it. Immutable.
  */
 final class TimestampBlock {
-  /** The maximum number of offsets in a block. It limits the block's size and decoding time when a batch contains many small records. */
+  /**
+   * The maximum number of offsets in a block. It limits the block's size and decoding time when a
+   * batch contains many small records.
+   */
   private static final int MAX_OFFSETS = 1024;
 
   private static final int FIXED_BYTES = 300;
@@ -44,7 +49,9 @@ final class TimestampBlock {
   }
 
   /**
-   * Creates a block from the records near {@code offset}, which must be within {@code chunk}, the batches of one fetch response. Up to a quarter of the maximum block size is used for records before that offset.
+   * Creates a block from the records near {@code offset}, which must be within {@code chunk}, the
+   * batches of one fetch response. Up to a quarter of the maximum block size is used for records
+   * before that offset.
    *
    * @param logEnd the offset at which copying stops, to exclude records whose transaction may still
    *     be aborted
@@ -71,10 +78,12 @@ final class TimestampBlock {
   }
 
   /**
-   * Extends a summary of a consumer group's unread records to the end of this block. The summary's end offset must be within this block.
+   * Extends a summary of a consumer group's unread records to the end of this block. The summary's
+   * end offset must be within this block.
    */
   UnreadPrefix appendTo(UnreadPrefix prefix) {
-    int searchResult = Arrays.binarySearch(offsetDeltas, (short) (prefix.endOffset() - startOffset));
+    int searchResult =
+        Arrays.binarySearch(offsetDeltas, (short) (prefix.endOffset() - startOffset));
     int from = searchResult < 0 ? -searchResult - 1 : searchResult;
     int count = offsetDeltas.length - from;
     return new UnreadPrefix(

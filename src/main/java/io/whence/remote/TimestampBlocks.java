@@ -10,45 +10,48 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the record timestamps of recently fetched batches, in blocks that each cover an offset range. If a consumer group's committed offset advances to an offset in a cached block, its lag can be computed without another fetch. The oldest blocks are evicted first. Thread-safe.
+ * Caches the record timestamps of recently fetched batches, in blocks that each cover an offset
+ * range. If a consumer group's committed offset advances to an offset in a cached block, its lag
+ * can be computed without another fetch. The oldest blocks are evicted first. Thread-safe.
  */
 final class TimestampBlocks {
   private final long maxBytes;
 
   /** The blocks of each log by start offset. They may overlap. */
   @GuardedBy("this")
-  private final Map<Log, NavigableMap<Long, TimestampBlock>> logs = new HashMap<>();
+  private final Map<LogEpochKey, NavigableMap<Long, TimestampBlock>> logs = new HashMap<>();
 
   @GuardedBy("this")
-  private final Queue<Added> oldestFirst = new ArrayDeque<>();
+  private final Queue<CachedBlock> oldestFirst = new ArrayDeque<>();
 
   @GuardedBy("this")
   private long bytes;
 
   /**
-   * Identifies a partition and a leader epoch. Records that consumers can read are never truncated while the leader epoch stays the same.
+   * Identifies a partition and a leader epoch. Records that consumers can read are never truncated
+   * while the leader epoch stays the same.
    */
-  record Log(Brokers.Target target, int leaderEpoch) {}
+  record LogEpochKey(Brokers.Target target, int leaderEpoch) {}
 
-  private record Added(Log log, TimestampBlock block) {}
+  private record CachedBlock(LogEpochKey log, TimestampBlock block) {}
 
   TimestampBlocks(long maxBytes) {
     this.maxBytes = maxBytes;
   }
 
   /** Returns a block that covers an offset, or null. */
-  synchronized @Nullable TimestampBlock find(Log log, long offset) {
+  synchronized @Nullable TimestampBlock find(LogEpochKey log, long offset) {
     NavigableMap<Long, TimestampBlock> blocks = logs.get(log);
     Map.Entry<Long, TimestampBlock> floor = blocks == null ? null : blocks.floorEntry(offset);
     return floor == null || offset >= floor.getValue().endOffset() ? null : floor.getValue();
   }
 
-  synchronized void add(Log log, TimestampBlock block) {
+  synchronized void add(LogEpochKey log, TimestampBlock block) {
     logs.computeIfAbsent(log, key -> new TreeMap<>()).put(block.startOffset(), block);
-    oldestFirst.add(new Added(log, block));
+    oldestFirst.add(new CachedBlock(log, block));
     bytes += block.sizeBytes();
     while (bytes > maxBytes) {
-      Added oldest = oldestFirst.remove();
+      CachedBlock oldest = oldestFirst.remove();
       bytes -= oldest.block().sizeBytes();
       logs.computeIfPresent(
           oldest.log(),
@@ -59,8 +62,11 @@ final class TimestampBlocks {
     }
   }
 
-  /** Removes the blocks of a log. Called when its topic may be compacted, because compaction could delete the cached records. */
-  synchronized void remove(Log log) {
+  /**
+   * Removes the blocks of a log. Called when its topic may be compacted, because compaction could
+   * delete the cached records.
+   */
+  synchronized void remove(LogEpochKey log) {
     logs.remove(log);
   }
 }

@@ -7,19 +7,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches, for each committed offset, a summary of the records that the consumer group has not read yet, so that lag lookups do not have to fetch those records again. One cache serves all groups of a source. {@link UnreadSearch} validates an
- * entry before it uses it. When the cache is full, it evicts the least recently used entry.
- * Thread-safe.
+ * Caches, for each committed offset, a summary of the records that the consumer group has not read
+ * yet, so that lag lookups do not have to fetch those records again. One cache serves all groups of
+ * a source. {@link UnreadSearch} validates an entry before it uses it. When the cache is full, it
+ * evicts the least recently used entry. Thread-safe.
  */
 public final class UnreadCache {
   /** An estimate of the heap that one entry needs. */
   public static final int ENTRY_BYTES = 200;
 
   /**
-   * The number of consumer lag polls for which an unused entry is kept, in case its group's coordinator is briefly
-   * unavailable.
+   * The number of consumer lag polls for which an unused entry is kept, in case its group's
+   * coordinator is briefly unavailable.
    */
-  private static final int UNUSED_POLLS = 4;
+  private static final int MAX_UNUSED_POLLS = 4;
 
   private final int capacity;
   private final TimestampBlocks blocks;
@@ -28,7 +29,7 @@ public final class UnreadCache {
   private final Map<Key, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
 
   @GuardedBy("this")
-  private int polls;
+  private int pollCount;
 
   /**
    * Pairs the cache with the cleanup policy of the topic that a request reads.
@@ -38,7 +39,10 @@ public final class UnreadCache {
    */
   public record View(UnreadCache cache, boolean mayCompact) {}
 
-  /** A cached summary, with the leader epoch and cleanup policy that applied when its records were fetched. */
+  /**
+   * A cached summary, with the leader epoch and cleanup policy that applied when its records were
+   * fetched.
+   */
   record Entry(UnreadPrefix prefix, int leaderEpoch, boolean mayCompact) {}
 
   private record Key(Brokers.Target target, long offset) {}
@@ -57,7 +61,8 @@ public final class UnreadCache {
    * Creates a cache.
    *
    * @param capacity the maximum number of committed offsets to cache
-   * @param blockBytes the memory limit of the {@link TimestampBlocks} cache, which stores the timestamps of individual fetched records
+   * @param blockBytes the memory limit of the {@link TimestampBlocks} cache, which stores the
+   *     timestamps of individual fetched records
    */
   public UnreadCache(int capacity, long blockBytes) {
     this.capacity = capacity;
@@ -73,24 +78,26 @@ public final class UnreadCache {
     if (slot == null) {
       return Optional.empty();
     }
-    slot.lastUsedPoll = polls;
+    slot.lastUsedPoll = pollCount;
     return Optional.of(slot.entry);
   }
 
   synchronized void put(Brokers.Target target, long offset, Entry entry) {
-    slots.put(new Key(target, offset), new Slot(entry, polls));
+    slots.put(new Key(target, offset), new Slot(entry, pollCount));
     if (slots.size() > capacity) {
       slots.remove(slots.keySet().iterator().next());
     }
   }
 
   /**
-   * Evicts the entries that recent polls did not use, because their groups have committed newer offsets. Must be called after each lag poll.
+   * Evicts the entries that recent polls did not use, because their groups have committed newer
+   * offsets. Must be called after each lag poll.
    */
   public synchronized void endPoll() {
-    polls++;
+    pollCount++;
     Iterator<Slot> oldestFirst = slots.values().iterator();
-    while (oldestFirst.hasNext() && polls - oldestFirst.next().lastUsedPoll > UNUSED_POLLS) {
+    while (oldestFirst.hasNext()
+        && pollCount - oldestFirst.next().lastUsedPoll > MAX_UNUSED_POLLS) {
       oldestFirst.remove();
     }
   }

@@ -4,10 +4,13 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the beginning of the records that a consumer group has not read yet: the records from its committed offset up to {@code endOffset}. Only records that a consumer would receive are included. Immutable.
+ * Summarizes the beginning of the records that a consumer group has not read yet: the records from
+ * its committed offset up to {@code endOffset}. Only records that a consumer would receive are
+ * included. Immutable.
  *
  * @param first the first record in the range, or null if there is none
- * @param maxTimestampMs the largest timestamp in the range, or a negative value if no record has a timestamp
+ * @param maxTimestampMs the largest timestamp in the range, or a negative value if no record has a
+ *     timestamp
  */
 record UnreadPrefix(
     @Nullable RecordStamp first, long endOffset, long recordCount, long maxTimestampMs) {
@@ -21,7 +24,7 @@ record UnreadPrefix(
   }
 
   /** Returns this summary extended by the records of a scan that started at {@link #endOffset}. */
-  UnreadPrefix with(Scan scan) {
+  UnreadPrefix extendedBy(Scan scan) {
     return new UnreadPrefix(
         first,
         scan.position(),
@@ -33,7 +36,7 @@ record UnreadPrefix(
    * Returns a summary that covers only offsets below {@code limit}. If this summary extends
    * further, at most its first record is kept.
    */
-  UnreadPrefix below(long limit) {
+  UnreadPrefix truncatedTo(long limit) {
     if (endOffset <= limit) {
       return this;
     }

@@ -10,25 +10,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the records of one partition that a consumer group has not read yet, by fetching them from the leader. It continues from the summaries that earlier requests stored in the {@link UnreadCache}. A cached record is known to be still in the log if all of the following are true:
+ * Summarizes the records of one partition that a consumer group has not read yet, by fetching them
+ * from the leader. It continues from the summaries that earlier requests stored in the {@link
+ * UnreadCache}. A cached record is known to be still in the log if all of the following are true:
  *
  * <ul>
  *   <li>the topic ID is the same, which the cache key ensures;
- *   <li>the record is not below the log start offset, which is always true because lookups never start below that offset;
- *   <li>the leader epoch is the same, because only a leader election can truncate records that consumers can read;
+ *   <li>the record is not below the log start offset, which is always true because lookups never
+ *       start below that offset;
+ *   <li>the leader epoch is the same, because only a leader election can truncate records that
+ *       consumers can read;
  *   <li>the topic is not compacted, or ListOffsets still finds the record by its timestamp.
  * </ul>
  *
- * <p>If the brokers report no topic ID or leader epoch, a cached record is always verified with ListOffsets.
- * Methods throw {@link ResponsePending} if they need a broker response. Not thread-safe.
+ * <p>If the brokers report no topic ID or leader epoch, a cached record is always verified with
+ * ListOffsets. Methods throw {@link ResponsePending} if they need a broker response. Not
+ * thread-safe.
  */
 public final class UnreadSearch {
   private final RemoteSearch search;
   private final RemoteLog log;
 
   /**
-   * For each start offset, the summary that this request first read from the cache. A lookup that resumes after
-   * a broker response must repeat the same scans, even if the cache has changed meanwhile.
+   * For each start offset, the summary that this request first read from the cache. A lookup that
+   * resumes after a broker response must repeat the same scans, even if the cache has changed
+   * meanwhile.
    */
   private final Map<Long, UnreadPrefix> initialSummaries = new HashMap<>();
 
@@ -38,7 +44,8 @@ public final class UnreadSearch {
   }
 
   /**
-   * Summarizes the records from an offset to the end of the remote log. The record count is omitted if counting would exceed the scan budget, the number of bytes that the request may fetch.
+   * Summarizes the records from an offset to the end of the remote log. The record count is omitted
+   * if counting would exceed the scan budget, the number of bytes that the request may fetch.
    *
    * @throws WhenceException if fetching the first record would exceed the budget
    */
@@ -52,7 +59,8 @@ public final class UnreadSearch {
     UnreadPrefix prefix =
         cache == null
             ? UnreadPrefix.empty(from)
-            : initialSummaries.computeIfAbsent(from, key -> start(from, cache).below(end));
+            : initialSummaries.computeIfAbsent(
+                from, key -> initialSummary(from, cache).truncatedTo(end));
     boolean needsFirstRecord = prefix.first() == null;
     if (needsFirstRecord && prefix.endOffset() < end) {
       Scan scan = log.scan(Scan.Purpose.FIRST, prefix.endOffset(), end, TimeFilter.ANY);
@@ -63,14 +71,15 @@ public final class UnreadSearch {
               .orElse(UnreadPrefix.empty(scan.position()));
       store(from, prefix, cache);
       var unused = search.requireComplete(scan);
-      if (cache != null && !cache.mayCompact() && detectsReplacedRecords()) {
+      if (cache != null && !cache.mayCompact() && canDetectReplacedRecords()) {
         cacheFetchedBlock(prefix.endOffset() - 1, cache.cache().blocks());
       }
     }
     // Try to count even if the scan budget is zero, because the fetch that returned the first
     // record may already contain all records up to the log end.
     if (prefix.endOffset() < end && (needsFirstRecord || search.mayScan())) {
-      prefix = prefix.with(log.scan(Scan.Purpose.COUNT, prefix.endOffset(), end, TimeFilter.ANY));
+      prefix =
+          prefix.extendedBy(log.scan(Scan.Purpose.COUNT, prefix.endOffset(), end, TimeFilter.ANY));
       store(from, prefix, cache);
     }
     return prefix.endOffset() < end
@@ -79,11 +88,14 @@ public final class UnreadSearch {
             prefix.recordCount(), prefix.first(), Math.max(-1, prefix.maxTimestampMs()));
   }
 
-  /** Returns the cached summary that starts at {@code from}, extended as far as possible with the record timestamps in the {@link TimestampBlocks} cache. */
-  private UnreadPrefix start(long from, UnreadCache.View view) {
-    UnreadPrefix cached = cached(from, view);
+  /**
+   * Returns the cached summary that starts at {@code from}, extended as far as possible with the
+   * record timestamps in the {@link TimestampBlocks} cache.
+   */
+  private UnreadPrefix initialSummary(long from, UnreadCache.View view) {
+    UnreadPrefix cached = validCachedSummary(from, view);
     TimestampBlocks blocks = view.cache().blocks();
-    var logKey = new TimestampBlocks.Log(log.target(), leaderEpoch());
+    var logKey = new TimestampBlocks.LogEpochKey(log.target(), leaderEpoch());
     if (view.mayCompact()) {
       blocks.remove(logKey);
       return cached;
@@ -103,10 +115,10 @@ public final class UnreadSearch {
   }
 
   private void cacheFetchedBlock(long offset, TimestampBlocks blocks) {
-    var logKey = new TimestampBlocks.Log(log.target(), leaderEpoch());
+    var logKey = new TimestampBlocks.LogEpochKey(log.target(), leaderEpoch());
     if (blocks.find(logKey, offset) == null) {
       try {
-        log.copyFetched(offset).ifPresent(block -> blocks.add(logKey, block));
+        log.copyFetchedTimestamps(offset).ifPresent(block -> blocks.add(logKey, block));
       } catch (WhenceException e) {
         // A corrupt batch nearby must fail only the lookups that need its records.
         if (e.reason() != ErrorReason.DAMAGED_LOG) {
@@ -117,7 +129,7 @@ public final class UnreadSearch {
   }
 
   /** Returns the part of the cached summary that is still valid. */
-  private UnreadPrefix cached(long from, UnreadCache.View view) {
+  private UnreadPrefix validCachedSummary(long from, UnreadCache.View view) {
     int leaderEpoch = leaderEpoch();
     Optional<UnreadCache.Entry> entry =
         view.cache().get(log.target(), from).filter(found -> found.leaderEpoch() == leaderEpoch);
@@ -126,7 +138,7 @@ public final class UnreadSearch {
     }
     UnreadPrefix prefix = entry.get().prefix();
     RecordStamp first = prefix.first();
-    if (!detectsReplacedRecords()) {
+    if (!canDetectReplacedRecords()) {
       return first != null && !search.mayScan() && isFoundByListOffsets(first)
           ? UnreadPrefix.of(first)
           : UnreadPrefix.empty(from);
@@ -151,7 +163,7 @@ public final class UnreadSearch {
    * Returns whether the brokers report a topic ID and a leader epoch, which are needed to detect a
    * recreated topic and a truncated log.
    */
-  private boolean detectsReplacedRecords() {
+  private boolean canDetectReplacedRecords() {
     return !log.target().topicId().isPlaceholder() && leaderEpoch() >= 0;
   }
 
@@ -164,7 +176,7 @@ public final class UnreadSearch {
       return false;
     }
     try {
-      Brokers.Listed result = log.listOffset(record.timestampMs());
+      Brokers.ListedOffset result = log.listOffset(record.timestampMs());
       return result.offset() == record.offset() && result.timestampMs() == record.timestampMs();
     } catch (WhenceException e) {
       if (e.reason() != ErrorReason.LIMIT_EXCEEDED) {

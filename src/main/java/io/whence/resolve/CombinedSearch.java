@@ -22,24 +22,27 @@ import org.jspecify.annotations.Nullable;
 final class CombinedSearch implements RecordSearch {
   private final RemoteSearch prefixSearch;
   private final @Nullable IndexSearch replica;
-  private Bounded.@Nullable ScanRemainder remainder;
+  private Bounded.@Nullable ScanRemainder scanRemainder;
 
   CombinedSearch(RemoteSearch prefixSearch, @Nullable IndexSearch replica) {
     this.prefixSearch = prefixSearch;
     this.replica = replica;
   }
 
-  /** Wraps a result together with the <i>scan remainder</i>, which describes the offsets that a broker scan left unread because it stopped early. Without a remainder, the result is exact. */
+  /**
+   * Wraps a result together with the <i>scan remainder</i>, which describes the offsets that a
+   * broker scan left unread because it stopped early. Without a remainder, the result is exact.
+   */
   <T> Bounded<T> withScanRemainder(T result) {
-    return new Bounded<>(result, remainder);
+    return new Bounded<>(result, scanRemainder);
   }
 
-  private <T> T unwrap(Bounded<T> result) {
-    remainder = result.remainder();
+  private <T> T saveRemainderAndUnwrap(Bounded<T> result) {
+    scanRemainder = result.remainder();
     return result.value();
   }
 
-  private Optional<RecordStamp> inReplica(Function<IndexSearch, Optional<RecordStamp>> search) {
+  private Optional<RecordStamp> searchReplica(Function<IndexSearch, Optional<RecordStamp>> search) {
     return replica == null ? Optional.empty() : search.apply(replica);
   }
 
@@ -59,7 +62,8 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public void requireReadable(long startOffset, long endOffset, long fromMs) {
-    // An open transaction can keep the last stable offset within the unindexed prefix. In that case, consumers cannot read any record in the replica, so the replica is not checked.
+    // An open transaction can keep the last stable offset within the unindexed prefix. In that
+    // case, consumers cannot read any record in the replica, so the replica is not checked.
     if (replica != null && Math.min(endOffset, bounds().endOffset()) > prefixEndOffset()) {
       replica.requireReadable(Math.max(startOffset, prefixEndOffset()), endOffset, fromMs);
     }
@@ -76,12 +80,12 @@ final class CombinedSearch implements RecordSearch {
   public Optional<RecordStamp> firstFrom(long startOffset) {
     return prefixSearch
         .firstFrom(startOffset)
-        .or(() -> inReplica(log -> log.firstFrom(startOffset)));
+        .or(() -> searchReplica(log -> log.firstFrom(startOffset)));
   }
 
   @Override
-  public boolean isFirst(long offset) {
-    return inReplica(log -> log.firstFrom(prefixEndOffset()))
+  public boolean isFirstRecord(long offset) {
+    return searchReplica(log -> log.firstFrom(prefixEndOffset()))
             .filter(first -> first.offset() < offset)
             .isEmpty()
         && prefixSearch.lastBefore(offset, TimeFilter.ANY).isEmpty();
@@ -91,20 +95,20 @@ final class CombinedSearch implements RecordSearch {
   public Optional<RecordStamp> firstAtOrAfter(long startOffset, long timestampMs) {
     return prefixSearch
         .firstAtOrAfter(startOffset, timestampMs)
-        .or(() -> inReplica(log -> log.firstAtOrAfter(startOffset, timestampMs)));
+        .or(() -> searchReplica(log -> log.firstAtOrAfter(startOffset, timestampMs)));
   }
 
   @Override
   public Optional<RecordStamp> lastAtOrBefore(long timestampMs) {
-    return inReplica(log -> log.lastAtOrBefore(timestampMs))
-        .or(() -> unwrap(prefixSearch.lastAtOrBefore(timestampMs)));
+    return searchReplica(log -> log.lastAtOrBefore(timestampMs))
+        .or(() -> saveRemainderAndUnwrap(prefixSearch.lastAtOrBefore(timestampMs)));
   }
 
   @Override
   public Optional<RecordStamp> firstWithMaxTimestamp() {
     long maxTimestampMs =
         prefixSearch.largestTimestampMs(
-            inReplica(IndexSearch::firstWithMaxTimestamp)
+            searchReplica(IndexSearch::firstWithMaxTimestamp)
                 .map(RecordStamp::timestampMs)
                 .orElse(-1L));
     return maxTimestampMs < 0 ? Optional.empty() : firstAtOrAfter(0, maxTimestampMs);
@@ -115,42 +119,45 @@ final class CombinedSearch implements RecordSearch {
     // Check the newest records first, because they are the cheapest to read.
     return (replica != null && replica.hasRecords(timestampedOnly))
         || prefixSearch
-            .lastBefore(prefixEndOffset(), timestampedOnly ? TimeFilter.TIMED : TimeFilter.ANY)
+            .lastBefore(
+                prefixEndOffset(), timestampedOnly ? TimeFilter.HAS_TIMESTAMP : TimeFilter.ANY)
             .isPresent();
   }
 
-  private RemoteWindow windowInPrefix(TimeWindow window) {
-    return unwrap(prefixSearch.window(window, inReplica(log -> log.lastIn(window)).isPresent()));
+  private RemoteWindow searchWindowInPrefix(TimeWindow window) {
+    return saveRemainderAndUnwrap(
+        prefixSearch.window(window, searchReplica(log -> log.lastIn(window)).isPresent()));
   }
 
   @Override
   public Optional<RecordStamp> firstIn(TimeWindow window) {
-    return windowInPrefix(window).first().or(() -> inReplica(log -> log.firstIn(window)));
+    return searchWindowInPrefix(window).first().or(() -> searchReplica(log -> log.firstIn(window)));
   }
 
   @Override
   public Optional<RecordStamp> lastIn(TimeWindow window) {
-    return inReplica(log -> log.lastIn(window)).or(() -> windowInPrefix(window).last());
+    return searchReplica(log -> log.lastIn(window)).or(() -> searchWindowInPrefix(window).last());
   }
 
   @Override
   public WindowCounter count(OffsetRange range, TimeWindow window) {
-    RemoteWindow prefixWindow = windowInPrefix(window);
-    if (remainder != null && remainder.countsUnknown()) {
+    RemoteWindow prefixWindow = searchWindowInPrefix(window);
+    if (scanRemainder != null && scanRemainder.countsUnknown()) {
       return new WindowCounter(window);
     }
     WindowCounter counts =
         replica == null ? new WindowCounter(window) : replica.count(range, window);
-    counts.add(prefixWindow.recordCount(), prefixWindow.recordCount() - prefixWindow.insideCount());
+    counts.add(
+        prefixWindow.recordCount(), prefixWindow.recordCount() - prefixWindow.inWindowCount());
     return counts;
   }
 
   @Override
   public boolean hasRecordBefore(TimeWindow window) {
-    RemoteWindow prefixWindow = windowInPrefix(window);
+    RemoteWindow prefixWindow = searchWindowInPrefix(window);
     RecordTimes lateRecords = prefixWindow.lateTimes();
     return (replica != null && replica.hasRecordBefore(window))
-        || (lateRecords.timedCount() > 0 && lateRecords.minTimestampMs() < window.toMs())
-        || prefixSearch.lastBefore(prefixWindow.scanStart(), TimeFilter.TIMED).isPresent();
+        || (lateRecords.timestampedCount() > 0 && lateRecords.minTimestampMs() < window.toMs())
+        || prefixSearch.lastBefore(prefixWindow.scanStart(), TimeFilter.HAS_TIMESTAMP).isPresent();
   }
 }

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A log view that uses the local index if it covers the lookup, and otherwise fetches the unindexed
- * offsets from the partition leader. The amount of data fetched is limited by the request's <i>scan budget</i>. Methods may read files, and they throw {@link
- * io.whence.remote.ResponsePending} while a broker request is in flight. Not thread-safe.
+ * offsets from the partition leader. The amount of data fetched is limited by the request's <i>scan
+ * budget</i>. Methods may read files, and they throw {@link io.whence.remote.ResponsePending} while
+ * a broker request is in flight. Not thread-safe.
  */
 public final class CombinedView implements LogView {
   private static final LogResolver RESOLVER = new LogResolver();
@@ -41,15 +42,16 @@ public final class CombinedView implements LogView {
   private final @Nullable RemoteSearch remote;
   private final IsolationLevel isolation;
   private final Cancellation cancellation;
-  private OptionalLong missedFromMs = OptionalLong.empty();
+  private OptionalLong earliestIndexMissMs = OptionalLong.empty();
   private @Nullable UnreadSearch unreadSearch;
-  private boolean neededIndex;
+  private boolean requiredMissingIndex;
 
   /**
    * Creates a view. At least one of {@code local} and {@code remote} must be non-null.
    *
    * @param local the local snapshot, or null if the partition has no usable replica
-   * @param remote the search for offsets that are missing from {@code local}; if null, lookups that need those offsets fail
+   * @param remote the search for offsets that are missing from {@code local}; if null, lookups that
+   *     need those offsets fail
    */
   public CombinedView(
       @Nullable LogSnapshot local,
@@ -68,17 +70,21 @@ public final class CombinedView implements LogView {
   }
 
   /**
-   * Returns the earliest target timestamp among the <i>index misses</i>, the lookups that the local index did not cover. Returns {@link Long#MAX_VALUE} if none of the misses had a target timestamp. Returns empty if there was no miss, or if no index can be built because the Read ACL is missing.
+   * Returns the earliest target timestamp among the <i>index misses</i>, the lookups that the local
+   * index did not cover. Returns {@link Long#MAX_VALUE} if none of the misses had a target
+   * timestamp. Returns empty if there was no miss, or if no index can be built because the Read ACL
+   * is missing.
    */
-  public OptionalLong missedFromMs() {
-    return remote != null && remote.lacksReadAcl() ? OptionalLong.empty() : missedFromMs;
+  public OptionalLong earliestIndexMissMs() {
+    return remote != null && remote.lacksReadAcl() ? OptionalLong.empty() : earliestIndexMissMs;
   }
 
   /**
-   * Returns whether a lookup was left incomplete because offsets were not indexed. This happens for a histogram over unindexed offsets, and for a broker scan that exceeds the scan budget.
+   * Returns whether a lookup was left incomplete because offsets were not indexed. This happens for
+   * a histogram over unindexed offsets, and for a broker scan that exceeds the scan budget.
    */
-  public boolean neededIndex() {
-    return neededIndex;
+  public boolean requiredMissingIndex() {
+    return requiredMissingIndex;
   }
 
   @Override
@@ -92,11 +98,11 @@ public final class CombinedView implements LogView {
         log -> new Bounded<>(RESOLVER.resolve(log, position, isolation, cancellation), null),
         search -> {
           recordIndexMiss(targetMs(position));
-          return search.withScanRemainder(combinedPosition(search, position));
+          return search.withScanRemainder(resolveCombined(search, position));
         });
   }
 
-  private static Resolution combinedPosition(CombinedSearch search, Position position) {
+  private static Resolution resolveCombined(CombinedSearch search, Position position) {
     LogBounds bounds = search.bounds();
     try {
       return new PositionResolver(search).resolve(position);
@@ -113,7 +119,7 @@ public final class CombinedView implements LogView {
   }
 
   @Override
-  public Bounded<WindowResolution> window(PartitionResolver resolver, TimeWindow window) {
+  public Bounded<WindowResolution> resolveWindow(PartitionResolver resolver, TimeWindow window) {
     return lookup(
         log -> new Bounded<>(resolver.resolveWindow(log, window, isolation, cancellation), null),
         search -> {
@@ -130,13 +136,13 @@ public final class CombinedView implements LogView {
             : RESOLVER.histogram(local, buckets, isolation, cancellation);
     if (local == null || result.unindexedBuckets() > 0) {
       recordIndexMiss(buckets.fromMs());
-      neededIndex = true;
+      requiredMissingIndex = true;
     }
     return result;
   }
 
   @Override
-  public OffsetResolution offset(PartitionResolver resolver, long offset) {
+  public OffsetResolution resolveOffset(PartitionResolver resolver, long offset) {
     return lookup(
         log -> resolver.resolveOffset(log, offset, isolation, cancellation),
         search -> new OffsetResolver(search).resolve(offset));
@@ -156,49 +162,50 @@ public final class CombinedView implements LogView {
   }
 
   @Override
-  public OptionalLong count(long from, long to) {
+  public OptionalLong countRecords(long from, long to) {
     return lookup(
         log ->
             OptionalLong.of(RESOLVER.countRecords(log, range(from, to), isolation, cancellation)),
         search ->
-            withinBudget(() -> OptionalLong.of(combinedTimes(from, to).recordCount()))
+            emptyIfBudgetExceeded(
+                    () -> OptionalLong.of(summarizeCombinedTimestamps(from, to).recordCount()))
                 .orElse(OptionalLong.empty()));
   }
 
   @Override
-  public RecordTimes times(long from, long to) {
+  public RecordTimes summarizeTimestamps(long from, long to) {
     return lookup(
-        log -> RESOLVER.times(log, range(from, to), isolation, cancellation),
+        log -> RESOLVER.summarizeTimestamps(log, range(from, to), isolation, cancellation),
         search -> {
           if (from < to) {
             search.firstAtOrAfter(from, 0).ifPresent(first -> recordIndexMiss(first.timestampMs()));
           }
-          return combinedTimes(from, to);
+          return summarizeCombinedTimestamps(from, to);
         });
   }
 
-  private RecordTimes combinedTimes(long from, long to) {
+  private RecordTimes summarizeCombinedTimestamps(long from, long to) {
     RecordTimes unindexedPart = remote().summarize(from, to).times();
     return local == null
         ? unindexedPart
-        : unindexedPart.with(
-            RESOLVER.times(
+        : unindexedPart.merge(
+            RESOLVER.summarizeTimestamps(
                 local, range(Math.max(from, local.firstOffset()), to), isolation, cancellation));
   }
 
   @Override
-  public UnreadRecords unread(long from) {
-    return unread(from, null);
+  public UnreadRecords summarizeUnread(long from) {
+    return summarizeUnread(from, null);
   }
 
   @Override
-  public UnreadRecords unread(long from, UnreadCache.@Nullable View cache) {
+  public UnreadRecords summarizeUnread(long from, UnreadCache.@Nullable View cache) {
     return lookup(
-        log -> RESOLVER.unread(log, from, isolation, cancellation),
-        search -> combinedUnread(search, from, cache));
+        log -> RESOLVER.summarizeUnread(log, from, isolation, cancellation),
+        search -> summarizeCombinedUnread(search, from, cache));
   }
 
-  private UnreadRecords combinedUnread(
+  private UnreadRecords summarizeCombinedUnread(
       CombinedSearch search, long from, UnreadCache.@Nullable View cache) {
     if (unreadSearch == null) {
       unreadSearch = new UnreadSearch(remote());
@@ -207,7 +214,8 @@ public final class CombinedView implements LogView {
     UnreadRecords indexedPart =
         local == null
             ? UnreadRecords.NONE
-            : RESOLVER.unread(local, Math.max(from, local.firstOffset()), isolation, cancellation);
+            : RESOLVER.summarizeUnread(
+                local, Math.max(from, local.firstOffset()), isolation, cancellation);
     RecordStamp first = unindexedPart.first() == null ? indexedPart.first() : unindexedPart.first();
     if (unindexedPart.recordCount() != UnreadRecords.UNCOUNTED) {
       return new UnreadRecords(
@@ -216,13 +224,17 @@ public final class CombinedView implements LogView {
           Math.max(unindexedPart.maxTimestampMs(), indexedPart.maxTimestampMs()));
     }
     return new UnreadRecords(
-        UnreadRecords.UNCOUNTED, first, remote().mayScan() ? largestUnreadMs(search, from) : -1);
+        UnreadRecords.UNCOUNTED,
+        first,
+        remote().mayScan() ? maxUnreadTimestampMs(search, from) : -1);
   }
 
   /**
-   * Finds the largest timestamp of the unread records without scanning them. The record with the log's largest timestamp is usually unread, in which case its timestamp is returned. Otherwise, returns -1.
+   * Finds the largest timestamp of the unread records without scanning them. The record with the
+   * log's largest timestamp is usually unread, in which case its timestamp is returned. Otherwise,
+   * returns -1.
    */
-  private long largestUnreadMs(CombinedSearch search, long from) {
+  private long maxUnreadTimestampMs(CombinedSearch search, long from) {
     try {
       return search
           .firstWithMaxTimestamp()
@@ -236,11 +248,12 @@ public final class CombinedView implements LogView {
   }
 
   @Override
-  public OptionalLong epochEnd(int leaderEpoch) {
+  public OptionalLong epochEndOffset(int leaderEpoch) {
     return local == null ? OptionalLong.empty() : local.leaderEpochs().endOf(leaderEpoch);
   }
 
-  private <T> T lookup(Function<LogSnapshot, T> localLookup, Function<CombinedSearch, T> combinedLookup) {
+  private <T> T lookup(
+      Function<LogSnapshot, T> localLookup, Function<CombinedSearch, T> combinedLookup) {
     if (local != null) {
       try {
         return localLookup.apply(local);
@@ -256,12 +269,12 @@ public final class CombinedView implements LogView {
           new CombinedSearch(
               remote(), local == null ? null : new IndexSearch(local, isolation, cancellation)));
     } catch (WhenceException e) {
-      neededIndex |= RemoteSearch.isIncomplete(e);
+      requiredMissingIndex |= RemoteSearch.isIncomplete(e);
       throw e;
     }
   }
 
-  private static <T> Optional<T> withinBudget(Supplier<T> scan) {
+  private static <T> Optional<T> emptyIfBudgetExceeded(Supplier<T> scan) {
     try {
       return Optional.of(scan.get());
     } catch (WhenceException e) {
@@ -273,7 +286,8 @@ public final class CombinedView implements LogView {
   }
 
   private void recordIndexMiss(long timestampMs) {
-    missedFromMs = OptionalLong.of(Math.min(timestampMs, missedFromMs.orElse(Long.MAX_VALUE)));
+    earliestIndexMissMs =
+        OptionalLong.of(Math.min(timestampMs, earliestIndexMissMs.orElse(Long.MAX_VALUE)));
   }
 
   private static long targetMs(Position position) {

@@ -9,18 +9,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The number of records per time bucket in one partition. Callers must not modify the array.
  *
- * @param counts the number of records in each bucket, counting only records that are in the local index and that a consumer can read
+ * @param counts the number of records in each bucket, counting only records that are in the local
+ *     index and that a consumer can read
  * @param unindexedBuckets the number of leading buckets that may also contain unindexed records
- * @param unindexed the offset range of the unindexed records; null if all counts are exact
+ * @param unindexedRange the offset range of the unindexed records; null if all counts are exact
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Histogram(
     long[] counts,
     int unindexedBuckets,
-    @Nullable OffsetRange unindexed,
+    @Nullable OffsetRange unindexedRange,
     LogBounds bounds,
     Origin origin) {
-  /** Creates a histogram with zero counts for a partition that has no local index, using the log bounds reported by the partition leader. */
+  /**
+   * Creates a histogram with zero counts for a partition that has no local index, using the log
+   * bounds reported by the partition leader.
+   */
   public static Histogram withoutIndex(TimeBuckets buckets, LogBounds bounds) {
     long[] counts = new long[buckets.count()];
     OffsetRange logRange = new OffsetRange(bounds.logStartOffset(), bounds.endOffset());

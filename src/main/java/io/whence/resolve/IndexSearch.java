@@ -13,7 +13,9 @@ import io.whence.model.TimeWindow;
 import java.util.Optional;
 
 /**
- * Searches one log snapshot. The log is read in <i>blocks</i> of about 4 KiB, and an index stores a summary of each block so that blocks without a match can be skipped. A record is <i>visible</i> if a consumer at the requested isolation level can read it. Not thread-safe.
+ * Searches one log snapshot. The log is read in <i>blocks</i> of about 4 KiB, and an index stores a
+ * summary of each block so that blocks without a match can be skipped. A record is <i>visible</i>
+ * if a consumer at the requested isolation level can read it. Not thread-safe.
  */
 final class IndexSearch implements RecordSearch {
   private final LogSnapshot log;
@@ -73,11 +75,12 @@ final class IndexSearch implements RecordSearch {
   }
 
   @Override
-  public boolean isFirst(long offset) {
+  public boolean isFirstRecord(long offset) {
     if (log.unreplicatedPrefix() != null) {
       return false;
     }
-    // Avoid reading records if a block summary already shows an earlier visible record. Check two blocks, because the first block may be partly below the log start offset.
+    // Avoid reading records if a block summary already shows an earlier visible record. Check two
+    // blocks, because the first block may be partly below the log start offset.
     boolean hasBlock = blocks.moveToStart();
     for (int blocksChecked = 0;
         hasBlock && blocksChecked < 2 && blocks.endOffset() <= offset;
@@ -120,7 +123,8 @@ final class IndexSearch implements RecordSearch {
   }
 
   /**
-   * Visits the visible records of a range. A block is read only if its summary is not sufficient for the visitor.
+   * Visits the visible records of a range. A block is read only if its summary is not sufficient
+   * for the visitor.
    */
   void visit(OffsetRange range, RangeVisitor visitor) {
     RecordVisitor inRange =
@@ -174,10 +178,10 @@ final class IndexSearch implements RecordSearch {
     boolean hasBlock = blocks.moveToStart();
     while (hasBlock && blocks.seekForward(thresholdMs)) {
       if (blocks.maxMs() > thresholdMs) {
-        MaximumFinder finder = new MaximumFinder(thresholdMs);
+        MaxTimestampFinder finder = new MaxTimestampFinder(thresholdMs);
         blocks.readRecords(finder);
-        best = finder.found().isPresent() ? finder.found() : best;
-        thresholdMs = finder.floorMs();
+        best = finder.maxRecord().isPresent() ? finder.maxRecord() : best;
+        thresholdMs = finder.maxTimestampMs();
       }
       hasBlock = blocks.moveToNext();
     }

@@ -20,13 +20,15 @@ import io.whence.model.WindowResolution;
 import io.whence.timeline.RecordTally;
 
 /**
- * Resolves lookups against one log snapshot. Every result is exact: it equals the result of scanning all <i>visible</i> records, which are the records that a consumer at the requested isolation level can read. If an exact result cannot be produced, the
- * lookup fails with {@code DAMAGED_LOG}, {@code STORAGE_ERROR} or, on cancellation, {@code
- * DEADLINE_EXCEEDED}.
+ * Resolves lookups against one log snapshot. Every result is exact: it equals the result of
+ * scanning all <i>visible</i> records, which are the records that a consumer at the requested
+ * isolation level can read. If an exact result cannot be produced, the lookup fails with {@code
+ * DAMAGED_LOG}, {@code STORAGE_ERROR} or, on cancellation, {@code DEADLINE_EXCEEDED}.
  *
  * <p>All methods except {@link #resolveFromMemory} may read files and must not run on an event
- * loop. Most methods read a segment file only if the segment's <i>timeline</i> (its exact time index) is not fully in memory. The exceptions are {@link #resolveFromLog} and {@link #surveyTimestamps}, which do not use timelines.
- * Thread-safe.
+ * loop. Most methods read a segment file only if the segment's <i>timeline</i> (its exact time
+ * index) is not fully in memory. The exceptions are {@link #resolveFromLog} and {@link
+ * #surveyTimestamps}, which do not use timelines. Thread-safe.
  */
 public final class LogResolver implements PartitionResolver {
   /** Resolves from memory if possible, and otherwise from the log. */
@@ -59,52 +61,56 @@ public final class LogResolver implements PartitionResolver {
   @Override
   public WindowResolution resolveWindow(
       LogSnapshot log, TimeWindow window, IsolationLevel isolation, Cancellation cancellation) {
-    return new WindowResolver(search(log, isolation, cancellation), window).resolve();
+    return new WindowResolver(createSearch(log, isolation, cancellation), window).resolve();
   }
 
   /** Returns whether a window can be resolved from memory, quickly enough for an event loop. */
   public static boolean isInMemory(LogSnapshot log, TimeWindow window, IsolationLevel isolation) {
     TimelineSearch timelines = log.timelines(isolation);
     return timelines != null
-        && timelines.isCheapWindow(Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
+        && timelines.canSearchWindowQuickly(
+            Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
   }
 
   @Override
   public OffsetResolution resolveOffset(
       LogSnapshot log, long offset, IsolationLevel isolation, Cancellation cancellation) {
-    return new OffsetResolver(search(log, isolation, cancellation)).resolve(offset);
+    return new OffsetResolver(createSearch(log, isolation, cancellation)).resolve(offset);
   }
 
   /** Counts records in the visible part of a range. */
   public long countRecords(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
-    return times(log, range, isolation, cancellation).recordCount();
+    return summarizeTimestamps(log, range, isolation, cancellation).recordCount();
   }
 
   /**
    * Summarizes the visible records from a non-negative offset to the log end. An offset below the
    * log start is treated as the log start.
    */
-  public UnreadRecords unread(
+  public UnreadRecords summarizeUnread(
       LogSnapshot log, long fromOffset, IsolationLevel isolation, Cancellation cancellation) {
     UnreadCounter counter = new UnreadCounter();
-    count(log, fromOffset, Long.MAX_VALUE, isolation, cancellation, counter);
-    return counter.sum();
+    visitRange(log, fromOffset, Long.MAX_VALUE, isolation, cancellation, counter);
+    return counter.summary();
   }
 
   /** Summarizes timestamps in the visible part of a range. */
-  public RecordTimes times(
+  public RecordTimes summarizeTimestamps(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
     RecordTally tally = new RecordTally();
     TallyCounter counter = new TallyCounter(tally);
-    count(log, range.startOffset(), range.endOffset(), isolation, cancellation, counter);
+    visitRange(log, range.startOffset(), range.endOffset(), isolation, cancellation, counter);
     return new RecordTimes(
-        tally.recordCount(), tally.timedCount(), tally.timedCount() == 0 ? -1 : tally.minMs());
+        tally.recordCount(),
+        tally.timestampedCount(),
+        tally.timestampedCount() == 0 ? -1 : tally.minMs());
   }
 
   /**
    * Finds future, missing and out-of-order timestamps among the local records at READ_UNCOMMITTED.
-   * Only the parts of the log that contain such timestamps are read. A timestamp counts as a future timestamp if it is after {@code nowMs}.
+   * Only the parts of the log that contain such timestamps are read. A timestamp counts as a future
+   * timestamp if it is after {@code nowMs}.
    */
   public TimestampSurvey surveyTimestamps(LogSnapshot log, long nowMs, Cancellation cancellation) {
     IndexSearch search = new IndexSearch(log, IsolationLevel.READ_UNCOMMITTED, cancellation);
@@ -117,7 +123,8 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Counts the local records per bucket. If older offsets are not indexed, the lookup still succeeds, and the buckets that may contain unindexed records are marked as incomplete.
+   * Counts the local records per bucket. If older offsets are not indexed, the lookup still
+   * succeeds, and the buckets that may contain unindexed records are marked as incomplete.
    */
   public Histogram histogram(
       LogSnapshot log, TimeBuckets buckets, IsolationLevel isolation, Cancellation cancellation) {
@@ -162,7 +169,7 @@ public final class LogResolver implements PartitionResolver {
     return search.origin();
   }
 
-  private static RangeSearch search(
+  private static RangeSearch createSearch(
       LogSnapshot log, IsolationLevel isolation, Cancellation cancellation) {
     TimelineSearch timelines = log.timelines(isolation);
     return timelines == null
@@ -170,7 +177,7 @@ public final class LogResolver implements PartitionResolver {
         : new SegmentSearch(log, timelines, isolation, cancellation);
   }
 
-  private static void count(
+  private static void visitRange(
       LogSnapshot log,
       long startOffset,
       long endOffset,

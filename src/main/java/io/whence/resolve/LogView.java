@@ -18,11 +18,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's view of a partition at one isolation level. A record is <i>visible</i> if a consumer at that isolation level can read it. The <i>scan budget</i> limits how much data the request may fetch from brokers for offsets that are not indexed locally.
+ * One request's view of a partition at one isolation level. A record is <i>visible</i> if a
+ * consumer at that isolation level can read it. The <i>scan budget</i> limits how much data the
+ * request may fetch from brokers for offsets that are not indexed locally.
  *
- * <p>A method throws {@link
- * io.whence.remote.ResponsePending} if it must wait for a broker or another Whence node. Methods
- * may read files. Not thread-safe.
+ * <p>A method throws {@link io.whence.remote.ResponsePending} if it must wait for a broker or
+ * another Whence node. Methods may read files. Not thread-safe.
  */
 public interface LogView {
   /** Returns the local snapshot, if the view uses one. */
@@ -40,35 +41,45 @@ public interface LogView {
 
   Bounded<Resolution> resolve(Position position);
 
-  Bounded<WindowResolution> window(PartitionResolver resolver, TimeWindow window);
+  Bounded<WindowResolution> resolveWindow(PartitionResolver resolver, TimeWindow window);
 
-  OffsetResolution offset(PartitionResolver resolver, long offset);
+  OffsetResolution resolveOffset(PartitionResolver resolver, long offset);
 
   /**
-   * Counts indexed records per bucket. No records are fetched from the leader. If there is no local replica, only the log bounds are requested from the leader.
+   * Counts indexed records per bucket. No records are fetched from the leader. If there is no local
+   * replica, only the log bounds are requested from the leader.
    */
   Histogram histogram(TimeBuckets buckets);
 
   /** Returns the first visible record at or after an offset. */
   Optional<RecordStamp> recordAt(long offset);
 
-  /** Counts the visible records of {@code [from, to)}. Returns empty if counting would exceed the scan budget. */
-  OptionalLong count(long from, long to);
-
-  /** Summarizes the timestamps of {@code [from, to)}. Throws if reading the records would exceed the scan budget. */
-  RecordTimes times(long from, long to);
+  /**
+   * Counts the visible records of {@code [from, to)}. Returns empty if counting would exceed the
+   * scan budget.
+   */
+  OptionalLong countRecords(long from, long to);
 
   /**
-   * Summarizes the records that a consumer positioned at offset {@code from} has not read yet. The count is omitted if it would exceed the scan
-   * budget.
+   * Summarizes the timestamps of {@code [from, to)}. Throws if reading the records would exceed the
+   * scan budget.
    */
-  UnreadRecords unread(long from);
+  RecordTimes summarizeTimestamps(long from, long to);
 
-  /** Like {@link #unread(long)}, but uses the given cache if the records must be fetched from brokers. */
-  default UnreadRecords unread(long from, UnreadCache.@Nullable View cache) {
-    return unread(from);
+  /**
+   * Summarizes the records that a consumer positioned at offset {@code from} has not read yet. The
+   * count is omitted if it would exceed the scan budget.
+   */
+  UnreadRecords summarizeUnread(long from);
+
+  /**
+   * Like {@link #summarizeUnread(long)}, but uses the given cache if the records must be fetched
+   * from brokers.
+   */
+  default UnreadRecords summarizeUnread(long from, UnreadCache.@Nullable View cache) {
+    return summarizeUnread(from);
   }
 
   /** Returns the end offset of a leader epoch, or empty if no replica has that information. */
-  OptionalLong epochEnd(int leaderEpoch);
+  OptionalLong epochEndOffset(int leaderEpoch);
 }

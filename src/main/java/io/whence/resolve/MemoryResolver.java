@@ -12,19 +12,21 @@ import io.whence.timeline.TimelineHit;
 
 /**
  * Resolves a {@link Position} to an offset using only <i>timelines</i>, the in-memory time indexes
- * of segments. It allocates nothing and returns the same results as {@link PositionResolver}. The lookup methods store their outcome in a {@link PositionResult}, and return false if they need a timeline that is not loaded. Not thread-safe.
+ * of segments. It allocates nothing and returns the same results as {@link PositionResolver}. The
+ * lookup methods store their outcome in a {@link PositionResult}, and return false if they need a
+ * timeline that is not loaded. Not thread-safe.
  */
 final class MemoryResolver {
   private final TimelineHit hit = new TimelineHit();
-  private final TimelineHit next = new TimelineHit();
-  private final TimelineHit scratch = new TimelineHit();
+  private final TimelineHit nextHit = new TimelineHit();
+  private final TimelineHit scratchHit = new TimelineHit();
 
   /** Returns false if the lookup needs a timeline that is not loaded. */
   boolean resolve(
       LogSnapshot log, Position position, IsolationLevel isolation, PositionResult result) {
-    result.begin(log, isolation);
+    result.reset(log, isolation);
     if (position instanceof Position.Latest) {
-      result.found(result.endOffset());
+      result.setFound(result.endOffset());
       return true;
     }
     if (position instanceof Position.Tiered) {
@@ -63,22 +65,24 @@ final class MemoryResolver {
     long end = found ? hit.offset() : result.endOffset();
     requireReadable(log, result.logStartOffset(), end, targetMs, isolation);
     if (!found) {
-      return noMatchAfter(log, search, isolation, result);
+      return setNoMatchAtOrAfterTarget(log, search, isolation, result);
     }
-    result.found(hit.offset());
+    result.setFound(hit.offset());
     setRecord(hit, result);
     return !hasDeletedRecords(result)
         || log.unreplicatedPrefix() != null
-        || setStartCutIfFirst(search, result);
+        || markAffectedByDeletionIfFirst(search, result);
   }
 
   /**
-   * Marks the result as affected by deletion if the match is the first remaining record in the log, because an earlier, deleted record might have matched too. Returns false if a required timeline is
-   * not loaded.
+   * Marks the result as affected by deletion if the match is the first remaining record in the log,
+   * because an earlier, deleted record might have matched too. Returns false if a required timeline
+   * is not loaded.
    */
-  private boolean setStartCutIfFirst(TimelineSearch search, PositionResult result) {
-    Result firstRecordSearch = search.first(scratch);
-    result.setStartCut(firstRecordSearch == Result.FOUND && scratch.offset() == result.offset());
+  private boolean markAffectedByDeletionIfFirst(TimelineSearch search, PositionResult result) {
+    Result firstRecordSearch = search.first(scratchHit);
+    result.setAffectedByDeletion(
+        firstRecordSearch == Result.FOUND && scratchHit.offset() == result.offset());
     return firstRecordSearch != Result.NOT_LOADED;
   }
 
@@ -88,7 +92,7 @@ final class MemoryResolver {
       long targetMs,
       IsolationLevel isolation,
       PositionResult result) {
-    Result searchResult = search.lastAtOrBefore(targetMs, hit, next);
+    Result searchResult = search.lastAtOrBefore(targetMs, hit, nextHit);
     if (searchResult == Result.NOT_LOADED) {
       return false;
     }
@@ -96,14 +100,17 @@ final class MemoryResolver {
     requireReadable(
         log, found ? hit.offset() + 1 : result.logStartOffset(), result.endOffset(), isolation);
     if (!found) {
-      return noMatch(search, Outcome.BEFORE_START, hasDeletedRecords(result), result);
+      return setNoMatchOutcome(search, Outcome.BEFORE_START, hasDeletedRecords(result), result);
     }
-    result.found(hit.offset());
+    result.setFound(hit.offset());
     setRecord(hit, result);
     return true;
   }
 
-  /** Finds the <i>boundary</i>: the lowest offset such that no record at or after it has a timestamp before the target. */
+  /**
+   * Finds the <i>boundary</i>: the lowest offset such that no record at or after it has a timestamp
+   * before the target.
+   */
   private boolean allAfter(
       LogSnapshot log,
       TimelineSearch search,
@@ -112,7 +119,9 @@ final class MemoryResolver {
       PositionResult result) {
     // No timestamp is below Long.MIN_VALUE, and subtracting one would overflow.
     Result earlierRecordSearch =
-        targetMs == Long.MIN_VALUE ? Result.NONE : search.lastAtOrBefore(targetMs - 1, hit, next);
+        targetMs == Long.MIN_VALUE
+            ? Result.NONE
+            : search.lastAtOrBefore(targetMs - 1, hit, nextHit);
     if (earlierRecordSearch == Result.NOT_LOADED) {
       return false;
     }
@@ -120,33 +129,35 @@ final class MemoryResolver {
     long boundary = hasEarlierRecord ? hit.offset() + 1 : result.logStartOffset();
     requireReadable(log, boundary, result.endOffset(), isolation);
     result.setBoundaryOffset(boundary);
-    result.setStartCut(hasDeletedRecords(result) && boundary == result.logStartOffset());
-    Result nextRecordSearch = hasEarlierRecord ? search.next(hit, next) : search.first(next);
+    result.setAffectedByDeletion(hasDeletedRecords(result) && boundary == result.logStartOffset());
+    Result nextRecordSearch = hasEarlierRecord ? search.next(hit, nextHit) : search.first(nextHit);
     if (nextRecordSearch == Result.NOT_LOADED) {
       return false;
     }
-    // Find the last timestamped record, to check whether any record at or after the boundary has a timestamp.
-    Result lastTimestampedSearch = search.lastAtOrBefore(Long.MAX_VALUE, hit, scratch);
+    // Find the last timestamped record, to check whether any record at or after the boundary has a
+    // timestamp.
+    Result lastTimestampedSearch = search.lastAtOrBefore(Long.MAX_VALUE, hit, scratchHit);
     if (lastTimestampedSearch == Result.NOT_LOADED) {
       return false;
     }
     if (lastTimestampedSearch == Result.FOUND && hit.offset() >= boundary) {
-      result.found(boundary);
-      setRecord(next, result);
+      result.setFound(boundary);
+      setRecord(nextHit, result);
       return true;
     }
     if (hasEarlierRecord) {
-      result.notFound(Outcome.AFTER_END);
+      result.setNotFound(Outcome.AFTER_END);
       return true;
     }
-    return emptyOrWithoutTimestamp(search, result);
+    return setEmptyOrNoTimestampOutcome(search, result);
   }
 
   private boolean earliest(
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
     Result firstRecordSearch = search.first(hit);
-    result.found(result.logStartOffset());
-    // The log start offset is always known. Return the first record only if no corrupt or unindexed range precedes it.
+    result.setFound(result.logStartOffset());
+    // The log start offset is always known. Return the first record only if no corrupt or unindexed
+    // range precedes it.
     boolean firstRecordKnown =
         firstRecordSearch == Result.FOUND
             && (log.isCompleteAndIntact(isolation)
@@ -166,45 +177,46 @@ final class MemoryResolver {
     long fromMs = searchResult == Result.FOUND ? hit.timestampMs() : Long.MIN_VALUE;
     requireReadable(log, result.logStartOffset(), result.endOffset(), fromMs, isolation);
     if (searchResult == Result.NONE) {
-      return emptyOrWithoutTimestamp(search, result);
+      return setEmptyOrNoTimestampOutcome(search, result);
     }
-    result.found(hit.offset());
+    result.setFound(hit.offset());
     setRecord(hit, result);
     return true;
   }
 
   /**
-   * Sets the outcome when no record is at or after the target. The outcome is AFTER_END if any record has a timestamp, and NO_TIMESTAMP or EMPTY otherwise.
+   * Sets the outcome when no record is at or after the target. The outcome is AFTER_END if any
+   * record has a timestamp, and NO_TIMESTAMP or EMPTY otherwise.
    */
-  private boolean noMatchAfter(
+  private boolean setNoMatchAtOrAfterTarget(
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
-    if (log.unreplicatedPrefix() != null && search.anyRecord(true, scratch) == Result.NONE) {
+    if (log.unreplicatedPrefix() != null && search.anyRecord(true, scratchHit) == Result.NONE) {
       requireReadable(log, result.logStartOffset(), result.endOffset(), isolation);
     }
-    return noMatch(search, Outcome.AFTER_END, false, result);
+    return setNoMatchOutcome(search, Outcome.AFTER_END, false, result);
   }
 
-  private boolean noMatch(
+  private boolean setNoMatchOutcome(
       TimelineSearch search,
       Outcome outcomeIfTimestamped,
       boolean affectedByDeletionIfTimestamped,
       PositionResult result) {
-    Result timestampedSearch = search.anyRecord(true, scratch);
+    Result timestampedSearch = search.anyRecord(true, scratchHit);
     if (timestampedSearch == Result.NOT_LOADED) {
       return false;
     }
     if (timestampedSearch == Result.FOUND) {
-      result.notFound(outcomeIfTimestamped);
-      result.setStartCut(affectedByDeletionIfTimestamped);
+      result.setNotFound(outcomeIfTimestamped);
+      result.setAffectedByDeletion(affectedByDeletionIfTimestamped);
       return true;
     }
-    result.setStartCut(hasDeletedRecords(result));
-    return emptyOrWithoutTimestamp(search, result);
+    result.setAffectedByDeletion(hasDeletedRecords(result));
+    return setEmptyOrNoTimestampOutcome(search, result);
   }
 
-  private boolean emptyOrWithoutTimestamp(TimelineSearch search, PositionResult result) {
-    Result anyRecord = search.anyRecord(false, scratch);
-    result.notFound(anyRecord == Result.FOUND ? Outcome.NO_TIMESTAMP : Outcome.EMPTY);
+  private boolean setEmptyOrNoTimestampOutcome(TimelineSearch search, PositionResult result) {
+    Result anyRecord = search.anyRecord(false, scratchHit);
+    result.setNotFound(anyRecord == Result.FOUND ? Outcome.NO_TIMESTAMP : Outcome.EMPTY);
     return anyRecord != Result.NOT_LOADED;
   }
 

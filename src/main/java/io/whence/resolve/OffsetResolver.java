@@ -24,7 +24,8 @@ final class OffsetResolver {
         search.requireAllReadable();
       }
       Outcome outcome = hasRecords ? Outcome.AFTER_END : Outcome.EMPTY;
-      return new OffsetResolution(outcome, false, null, search.bounds(), offsetWasDeleted, search.origin());
+      return new OffsetResolution(
+          outcome, false, null, search.bounds(), offsetWasDeleted, search.origin());
     }
     RecordStamp record = hit.get();
     return new OffsetResolution(

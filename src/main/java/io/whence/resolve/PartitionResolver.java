@@ -9,7 +9,11 @@ import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
 
-/** Resolves positions, time windows and offsets in a partition's log for the service layer. A {@link Position} is the target of a lookup, such as a timestamp or the log end. Implementations are thread-safe. */
+/**
+ * Resolves positions, time windows and offsets in a partition's log for the service layer. A {@link
+ * Position} is the target of a lookup, such as a timestamp or the log end. Implementations are
+ * thread-safe.
+ */
 public interface PartitionResolver {
   /**
    * Resolves a position without blocking, so it may be called on an event loop.
@@ -22,9 +26,12 @@ public interface PartitionResolver {
 
   /**
    * Resolves a {@linkplain SearchBatch#supports supported} position for the first {@code count}
-   * logs in a {@link SearchBatch}, without blocking. A log is resolved only in the common case, where the match is found in memory and deleted, corrupt or unindexed records cannot affect the result.
+   * logs in a {@link SearchBatch}, without blocking. A log is resolved only in the common case,
+   * where the match is found in memory and deleted, corrupt or unindexed records cannot affect the
+   * result.
    *
-   * @return a bit mask in which bit {@code i} is set if log {@code i} was resolved; call {@link #resolveFromMemory} for the other logs
+   * @return a bit mask in which bit {@code i} is set if log {@code i} was resolved; call {@link
+   *     #resolveFromMemory} for the other logs
    */
   long resolveBatch(SearchBatch batch, int count, Position position, IsolationLevel isolation);
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a {@link Position} to an offset with a {@link RecordSearch}. Each instance serves one
- * lookup. A result is flagged as <i>affected by deletion</i> if records that were deleted from the start of the log could have changed it.
+ * lookup. A result is flagged as <i>affected by deletion</i> if records that were deleted from the
+ * start of the log could have changed it.
  */
 final class PositionResolver {
   private final RecordSearch search;
@@ -32,7 +33,7 @@ final class PositionResolver {
     } else if (position instanceof Position.Earliest) {
       return earliest();
     } else if (position instanceof Position.Latest) {
-      return found(endOffset, null, 0, false);
+      return foundResolution(endOffset, null, 0, false);
     }
     return maxTimestamp();
   }
@@ -45,21 +46,24 @@ final class PositionResolver {
       if (!search.hasRecords(true)) {
         search.requireAllReadable();
       }
-      return noMatch(Outcome.AFTER_END, false);
+      return noMatchResolution(Outcome.AFTER_END, false);
     }
     RecordStamp record = hit.get();
-    return found(record.offset(), record, 0, isFirstAfterDeletedRecords(record));
+    return foundResolution(record.offset(), record, 0, isFirstAfterDeletedRecords(record));
   }
 
   private Resolution atOrBefore(long targetMs) {
     Optional<RecordStamp> hit = search.lastAtOrBefore(targetMs);
     search.requireReadable(
         hit.map(record -> record.offset() + 1).orElse(logStartOffset), endOffset);
-    return hit.map(record -> found(record.offset(), record, 0, false))
-        .orElseGet(() -> noMatch(Outcome.BEFORE_START, hasDeletedRecords()));
+    return hit.map(record -> foundResolution(record.offset(), record, 0, false))
+        .orElseGet(() -> noMatchResolution(Outcome.BEFORE_START, hasDeletedRecords()));
   }
 
-  /** Finds the <i>boundary</i>: the lowest offset such that no record at or after it has a timestamp before the target. */
+  /**
+   * Finds the <i>boundary</i>: the lowest offset such that no record at or after it has a timestamp
+   * before the target.
+   */
   private Resolution allAfter(long targetMs) {
     // No timestamp is below Long.MIN_VALUE, and subtracting one would overflow.
     Optional<RecordStamp> lastBefore =
@@ -69,30 +73,33 @@ final class PositionResolver {
     boolean affectedByDeletion = hasDeletedRecords() && boundary == logStartOffset;
     if (search.firstAtOrAfter(boundary, 0).isPresent()) {
       RecordStamp record = search.firstFrom(boundary).orElse(null);
-      return found(boundary, record, boundary, affectedByDeletion);
+      return foundResolution(boundary, record, boundary, affectedByDeletion);
     }
-    Outcome outcome = lastBefore.isPresent() ? Outcome.AFTER_END : emptyOr(Outcome.NO_TIMESTAMP);
-    return new Resolution(outcome, 0, null, boundary, search.bounds(), affectedByDeletion, search.origin());
+    Outcome outcome =
+        lastBefore.isPresent() ? Outcome.AFTER_END : outcomeUnlessLogIsEmpty(Outcome.NO_TIMESTAMP);
+    return new Resolution(
+        outcome, 0, null, boundary, search.bounds(), affectedByDeletion, search.origin());
   }
 
   private Resolution earliest() {
-    // The log start offset is always known. Return the first record only if no corrupt or unindexed range precedes it.
+    // The log start offset is always known. Return the first record only if no corrupt or unindexed
+    // range precedes it.
     Optional<RecordStamp> first =
         search
             .firstFrom(logStartOffset)
             .filter(record -> search.isReadable(logStartOffset, record.offset()));
-    return found(logStartOffset, first.orElse(null), 0, false);
+    return foundResolution(logStartOffset, first.orElse(null), 0, false);
   }
 
   private Resolution maxTimestamp() {
     Optional<RecordStamp> hit = search.firstWithMaxTimestamp();
     search.requireReadable(
         logStartOffset, endOffset, hit.map(RecordStamp::timestampMs).orElse(Long.MIN_VALUE));
-    return hit.map(record -> found(record.offset(), record, 0, false))
+    return hit.map(record -> foundResolution(record.offset(), record, 0, false))
         .orElseGet(
             () ->
                 new Resolution(
-                    emptyOr(Outcome.NO_TIMESTAMP),
+                    outcomeUnlessLogIsEmpty(Outcome.NO_TIMESTAMP),
                     0,
                     null,
                     0,
@@ -101,25 +108,35 @@ final class PositionResolver {
                     search.origin()));
   }
 
-  private Resolution found(
+  private Resolution foundResolution(
       long offset, @Nullable RecordStamp record, long boundaryOffset, boolean affectedByDeletion) {
     return new Resolution(
-        Outcome.FOUND, offset, record, boundaryOffset, search.bounds(), affectedByDeletion, search.origin());
+        Outcome.FOUND,
+        offset,
+        record,
+        boundaryOffset,
+        search.bounds(),
+        affectedByDeletion,
+        search.origin());
   }
 
-  private Resolution noMatch(Outcome outcomeIfTimestamped, boolean affectedByDeletionIfTimestamped) {
+  private Resolution noMatchResolution(
+      Outcome outcomeIfTimestamped, boolean affectedByDeletionIfTimestamped) {
     boolean hasTimestamps = search.hasRecords(true);
-    Outcome outcome = hasTimestamps ? outcomeIfTimestamped : emptyOr(Outcome.NO_TIMESTAMP);
-    boolean affectedByDeletion = hasTimestamps ? affectedByDeletionIfTimestamped : hasDeletedRecords();
-    return new Resolution(outcome, 0, null, 0, search.bounds(), affectedByDeletion, search.origin());
+    Outcome outcome =
+        hasTimestamps ? outcomeIfTimestamped : outcomeUnlessLogIsEmpty(Outcome.NO_TIMESTAMP);
+    boolean affectedByDeletion =
+        hasTimestamps ? affectedByDeletionIfTimestamped : hasDeletedRecords();
+    return new Resolution(
+        outcome, 0, null, 0, search.bounds(), affectedByDeletion, search.origin());
   }
 
-  private Outcome emptyOr(Outcome outcomeIfNotEmpty) {
+  private Outcome outcomeUnlessLogIsEmpty(Outcome outcomeIfNotEmpty) {
     return search.hasRecords(false) ? outcomeIfNotEmpty : Outcome.EMPTY;
   }
 
   private boolean isFirstAfterDeletedRecords(RecordStamp record) {
-    return hasDeletedRecords() && search.isFirst(record.offset());
+    return hasDeletedRecords() && search.isFirstRecord(record.offset());
   }
 
   private boolean hasDeletedRecords() {

@@ -11,7 +11,10 @@ import io.whence.model.TimestampType;
 
 /** A reusable lookup result, so that in-memory lookups allocate nothing. Not thread-safe. */
 public final class PositionResult {
-  /** The resolver is stored in the result because both objects are reused and confined to the same thread. */
+  /**
+   * The resolver is stored in the result because both objects are reused and confined to the same
+   * thread.
+   */
   private final MemoryResolver resolver = new MemoryResolver();
 
   private Outcome outcome = Outcome.EMPTY;
@@ -19,11 +22,11 @@ public final class PositionResult {
   private long boundaryOffset;
   private long logStartOffset;
   private long endOffset;
-  private boolean startCut;
+  private boolean affectedByDeletion;
   private Origin origin = Origin.MEMORY;
   private boolean hasRecord;
   private long recordOffset;
-  private long recordMs;
+  private long recordTimestampMs;
   private TimestampType timestampType = TimestampType.CREATE_TIME;
   private int leaderEpoch;
 
@@ -32,13 +35,13 @@ public final class PositionResult {
   }
 
   /** Clears this result for a new lookup, and stores the log's start and end offsets. */
-  void begin(LogSnapshot log, IsolationLevel isolation) {
+  void reset(LogSnapshot log, IsolationLevel isolation) {
     logStartOffset = log.logStartOffset();
     endOffset = log.endOffset(isolation);
     outcome = Outcome.EMPTY;
     offset = 0;
     boundaryOffset = 0;
-    startCut = false;
+    affectedByDeletion = false;
     origin = Origin.MEMORY;
     hasRecord = false;
   }
@@ -49,7 +52,7 @@ public final class PositionResult {
     boundaryOffset = resolution.boundaryOffset();
     logStartOffset = resolution.bounds().logStartOffset();
     endOffset = resolution.bounds().endOffset();
-    startCut = resolution.startCut();
+    affectedByDeletion = resolution.affectedByDeletion();
     origin = resolution.origin();
     RecordStamp record = resolution.record();
     hasRecord = record != null;
@@ -66,27 +69,29 @@ public final class PositionResult {
     return new Resolution(
         outcome,
         outcome == Outcome.FOUND ? offset : 0,
-        hasRecord ? new RecordStamp(recordOffset, recordMs, timestampType, leaderEpoch) : null,
+        hasRecord
+            ? new RecordStamp(recordOffset, recordTimestampMs, timestampType, leaderEpoch)
+            : null,
         boundaryOffset,
         new LogBounds(logStartOffset, endOffset),
-        startCut,
+        affectedByDeletion,
         origin);
   }
 
   void setRecord(long newOffset, long newTimestampMs, TimestampType newType, int newEpoch) {
     hasRecord = true;
     recordOffset = newOffset;
-    recordMs = newTimestampMs;
+    recordTimestampMs = newTimestampMs;
     timestampType = newType;
     leaderEpoch = newEpoch;
   }
 
-  void found(long foundOffset) {
+  void setFound(long foundOffset) {
     outcome = Outcome.FOUND;
     offset = foundOffset;
   }
 
-  void notFound(Outcome newOutcome) {
+  void setNotFound(Outcome newOutcome) {
     outcome = newOutcome;
   }
 
@@ -94,8 +99,8 @@ public final class PositionResult {
     boundaryOffset = newBoundaryOffset;
   }
 
-  void setStartCut(boolean affected) {
-    startCut = affected;
+  void setAffectedByDeletion(boolean affected) {
+    affectedByDeletion = affected;
   }
 
   public Outcome outcome() {
@@ -108,7 +113,8 @@ public final class PositionResult {
   }
 
   /**
-   * For a {@link Position.AllAfter} lookup, returns the lowest offset such that no record at or after it has a timestamp before the target. Returns 0 for other positions.
+   * For a {@link Position.AllAfter} lookup, returns the lowest offset such that no record at or
+   * after it has a timestamp before the target. Returns 0 for other positions.
    */
   public long boundaryOffset() {
     return boundaryOffset;
@@ -125,15 +131,18 @@ public final class PositionResult {
   }
 
   /** Returns whether records deleted from the start of the log could have changed the result. */
-  public boolean isStartCut() {
-    return startCut;
+  public boolean isAffectedByDeletion() {
+    return affectedByDeletion;
   }
 
   public Origin origin() {
     return origin;
   }
 
-  /** Returns whether the result has a record. If it has none, the record's offset, timestamp, timestamp type and leader epoch are undefined. */
+  /**
+   * Returns whether the result has a record. If it has none, the record's offset, timestamp,
+   * timestamp type and leader epoch are undefined.
+   */
   public boolean hasRecord() {
     return hasRecord;
   }
@@ -143,8 +152,8 @@ public final class PositionResult {
   }
 
   /** Returns the timestamp of the record in epoch milliseconds; negative when it has none. */
-  public long recordMs() {
-    return recordMs;
+  public long recordTimestampMs() {
+    return recordTimestampMs;
   }
 
   public TimestampType timestampType() {

@@ -8,8 +8,10 @@ import io.whence.model.TimeWindow;
 import java.util.Optional;
 
 /**
- * The basic search operations used by time window and offset lookups. They consider only <i>visible</i> records, which a consumer at the requested isolation level can read. The searches silently skip corrupt or unindexed ranges, so the caller must call {@link #requireReadable} for the offsets that its
- * result depends on. Each instance serves one lookup.
+ * The basic search operations used by time window and offset lookups. They consider only
+ * <i>visible</i> records, which a consumer at the requested isolation level can read. The searches
+ * silently skip corrupt or unindexed ranges, so the caller must call {@link #requireReadable} for
+ * the offsets that its result depends on. Each instance serves one lookup.
  */
 interface RangeSearch {
   LogBounds bounds();
@@ -34,7 +36,7 @@ interface RangeSearch {
   Optional<RecordStamp> firstFrom(long startOffset);
 
   /** Returns whether the record at an offset is known to be the first visible record. */
-  boolean isFirst(long offset);
+  boolean isFirstRecord(long offset);
 
   /** Returns whether any record has a timestamp at or after the given non-negative timestamp. */
   boolean hasRecordAtOrAfter(long timestampMs);
@@ -46,12 +48,14 @@ interface RangeSearch {
   Optional<RecordStamp> lastIn(TimeWindow window);
 
   /**
-   * Counts the records in {@code range}, and how many of them have a timestamp outside the window. The range must start at the window's first record and end just after its last record.
+   * Counts the records in {@code range}, and how many of them have a timestamp outside the window.
+   * The range must start at the window's first record and end just after its last record.
    */
   WindowCounter count(OffsetRange range, TimeWindow window);
 
   /**
-   * Returns whether any record has a timestamp before the window. Call this method only for a window that contains no records.
+   * Returns whether any record has a timestamp before the window. Call this method only for a
+   * window that contains no records.
    */
   boolean hasRecordBefore(TimeWindow window);
 }

@@ -9,7 +9,10 @@ import io.whence.record.RecordCursor;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the first or the last record that meets a condition within one block (about 4 KiB) of the log. Not thread-safe. */
+/**
+ * Finds the first or the last record that meets a condition within one block (about 4 KiB) of the
+ * log. Not thread-safe.
+ */
 final class RecordFinder implements RecordVisitor {
   /** A condition on a record. */
   @FunctionalInterface
@@ -20,7 +23,7 @@ final class RecordFinder implements RecordVisitor {
 
   private final Condition condition;
   private final boolean stopAtFirst;
-  private @Nullable RecordStamp found;
+  private @Nullable RecordStamp matchingRecord;
 
   private RecordFinder(Condition condition, boolean stopAtFirst) {
     this.condition = condition;
@@ -37,13 +40,13 @@ final class RecordFinder implements RecordVisitor {
 
   private Optional<RecordStamp> read(BlockCursor block) {
     block.readRecords(this);
-    return Optional.ofNullable(found);
+    return Optional.ofNullable(matchingRecord);
   }
 
   @Override
   public boolean visit(RecordBatch batch, RecordCursor record) {
     if (condition.test(record.offset(), record.timestampMs())) {
-      found = LogSnapshot.stampOf(batch, record);
+      matchingRecord = LogSnapshot.stampOf(batch, record);
       return !stopAtFirst;
     }
     return true;

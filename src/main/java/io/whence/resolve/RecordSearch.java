@@ -4,8 +4,8 @@ import io.whence.model.RecordStamp;
 import java.util.Optional;
 
 /**
- * Extends {@link RangeSearch} with the timestamp searches that are needed to resolve a {@link io.whence.model.Position}. Each instance serves
- * one lookup.
+ * Extends {@link RangeSearch} with the timestamp searches that are needed to resolve a {@link
+ * io.whence.model.Position}. Each instance serves one lookup.
  */
 interface RecordSearch extends RangeSearch {
   /** Returns whether {@code [startOffset, endOffset)} has no corrupt or unindexed part. */

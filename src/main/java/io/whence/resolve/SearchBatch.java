@@ -8,8 +8,10 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the same {@link Position} in several logs together. The searches are interleaved so that the CPU can wait for their cache misses in parallel. This class handles only the common case, where the match is found in memory and deleted, corrupt or unindexed records cannot affect the result. {@link MemoryResolver}
- * handles all other cases. Not thread-safe.
+ * Resolves the same {@link Position} in several logs together. The searches are interleaved so that
+ * the CPU can wait for their cache misses in parallel. This class handles only the common case,
+ * where the match is found in memory and deleted, corrupt or unindexed records cannot affect the
+ * result. {@link MemoryResolver} handles all other cases. Not thread-safe.
  */
 public final class SearchBatch {
   public static final int CAPACITY = TimelineBatch.CAPACITY;
@@ -17,7 +19,7 @@ public final class SearchBatch {
   private @Nullable LogSnapshot[] logs = new LogSnapshot[CAPACITY];
   private final long[] logStartOffsets = new long[CAPACITY];
   private final long[] endOffsets = new long[CAPACITY];
-  private final TimelineBatch records = new TimelineBatch();
+  private final TimelineBatch timelineBatch = new TimelineBatch();
   private final TimelineHit scratch = new TimelineHit();
 
   /** Returns whether this class can resolve the given position. */
@@ -41,11 +43,12 @@ public final class SearchBatch {
   /** Releases the logs, so that a pooled batch does not retain them. */
   public void clear() {
     logs = new LogSnapshot[CAPACITY];
-    records.clear();
+    timelineBatch.clear();
   }
 
   /**
-   * Resolves a position in the first {@code count} logs, and returns a bit mask in which bit {@code i} is set if log {@code i} was resolved.
+   * Resolves a position in the first {@code count} logs, and returns a bit mask in which bit {@code
+   * i} is set if log {@code i} was resolved.
    */
   long resolve(int count, Position position, IsolationLevel isolation) {
     long nonNullLogMask = 0;
@@ -68,12 +71,14 @@ public final class SearchBatch {
   private long atOrAfter(int count, long targetMs, IsolationLevel isolation) {
     for (int i = 0; i < count; i++) {
       LogSnapshot log = logs[i];
-      records.set(i, log == null ? null : log.firstTimeline(targetMs, isolation, scratch));
+      timelineBatch.set(
+          i, log == null ? null : log.timelineForAtOrAfter(targetMs, isolation, scratch));
     }
-    long resolvedMask = records.firstAtOrAfter(count, targetMs);
+    long resolvedMask = timelineBatch.firstAtOrAfter(count, targetMs);
     for (int i = 0; i < count; i++) {
-      // If the match may be the first remaining record of the log, a deleted record could have matched too. Leave that log to MemoryResolver, which reports this in its result.
-      if (logStartOffsets[i] > 0 && !records.hasPredecessor(i)) {
+      // If the match may be the first remaining record of the log, a deleted record could have
+      // matched too. Leave that log to MemoryResolver, which reports this in its result.
+      if (logStartOffsets[i] > 0 && !timelineBatch.hasPredecessor(i)) {
         resolvedMask &= ~(1L << i);
       }
     }
@@ -83,12 +88,16 @@ public final class SearchBatch {
   private long atOrBefore(int count, long targetMs, IsolationLevel isolation) {
     for (int i = 0; i < count; i++) {
       LogSnapshot log = logs[i];
-      records.set(i, log == null ? null : log.lastTimeline(targetMs, isolation, scratch));
+      timelineBatch.set(
+          i, log == null ? null : log.timelineForAtOrBefore(targetMs, isolation, scratch));
     }
-    return records.lastAtOrBefore(count, targetMs);
+    return timelineBatch.lastAtOrBefore(count, targetMs);
   }
 
-  /** Returns the log start offsets. In all result arrays, only the elements for resolved logs are valid. */
+  /**
+   * Returns the log start offsets. In all result arrays, only the elements for resolved logs are
+   * valid.
+   */
   public long[] logStartOffsets() {
     return logStartOffsets;
   }
@@ -103,20 +112,20 @@ public final class SearchBatch {
 
   /** Returns the offsets of the matching records, for timestamp positions. */
   public long[] offsets() {
-    return records.offsets();
+    return timelineBatch.offsets();
   }
 
   public long[] timestampsMs() {
-    return records.timestampsMs();
+    return timelineBatch.timestampsMs();
   }
 
   /** Returns the leader epochs of the matching records, with -1 for an unknown epoch. */
   public int[] leaderEpochs() {
-    return records.leaderEpochs();
+    return timelineBatch.leaderEpochs();
   }
 
   /** Returns a bit mask of the matching records whose timestamp type is LogAppendTime. */
-  public long appendTimes() {
-    return records.logAppendTimeMask();
+  public long logAppendTimeMask() {
+    return timelineBatch.logAppendTimeMask();
   }
 }

@@ -17,9 +17,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a snapshot segment by segment. Where possible, it uses a segment's summary (record counts and timestamp range) or its
- * <i>timeline</i> (its exact time index). Both are in memory, so they need no file access and no
- * lock. The other segments are searched with an {@link IndexSearch}. Not thread-safe.
+ * Searches a snapshot segment by segment. Where possible, it uses a segment's summary (record
+ * counts and timestamp range) or its <i>timeline</i> (its exact time index). Both are in memory, so
+ * they need no file access and no lock. The other segments are searched with an {@link
+ * IndexSearch}. Not thread-safe.
  */
 final class SegmentSearch implements RangeSearch {
   private final LogSnapshot log;
@@ -28,10 +29,10 @@ final class SegmentSearch implements RangeSearch {
   private final Cancellation cancellation;
   private final LogBounds bounds;
   private final TimelineHit hit = new TimelineHit();
-  private final TimelineHit next = new TimelineHit();
+  private final TimelineHit nextHit = new TimelineHit();
 
   private @Nullable IndexSearch lastIndexSearch;
-  private Origin earlierOrigin = Origin.MEMORY;
+  private Origin originOfPreviousSearches = Origin.MEMORY;
 
   SegmentSearch(
       LogSnapshot log,
@@ -46,7 +47,7 @@ final class SegmentSearch implements RangeSearch {
     this.bounds = log.bounds(isolation);
   }
 
-  static RecordStamp stamp(TimelineHit hit) {
+  static RecordStamp toRecordStamp(TimelineHit hit) {
     return new RecordStamp(hit.offset(), hit.timestampMs(), hit.timestampType(), hit.leaderEpoch());
   }
 
@@ -57,8 +58,8 @@ final class SegmentSearch implements RangeSearch {
 
   @Override
   public Origin origin() {
-    return lastIndexSearch == null || earlierOrigin == Origin.LOG_SCAN
-        ? earlierOrigin
+    return lastIndexSearch == null || originOfPreviousSearches == Origin.LOG_SCAN
+        ? originOfPreviousSearches
         : lastIndexSearch.origin();
   }
 
@@ -81,7 +82,7 @@ final class SegmentSearch implements RangeSearch {
       Optional<RecordStamp> first =
           timeline == null
               ? indexSearch(segment).firstFrom(from)
-              : found(timeline.firstFrom(from, hit));
+              : hitIfFound(timeline.firstFrom(from, hit));
       if (first.isPresent()) {
         return first;
       }
@@ -109,7 +110,7 @@ final class SegmentSearch implements RangeSearch {
     if (timeline == null) {
       return indexSearch(segment).firstIn(window);
     }
-    return found(timeline.firstIn(log.firstOffset(), window.fromMs(), window.toMs(), hit));
+    return hitIfFound(timeline.firstIn(log.firstOffset(), window.fromMs(), window.toMs(), hit));
   }
 
   @Override
@@ -131,7 +132,7 @@ final class SegmentSearch implements RangeSearch {
     if (timeline == null) {
       return indexSearch(segment).lastIn(window);
     }
-    return found(
+    return hitIfFound(
         timeline.lastIn(window.fromMs(), window.toMs(), hit) && hit.offset() >= log.firstOffset());
   }
 
@@ -142,7 +143,10 @@ final class SegmentSearch implements RangeSearch {
     return counter;
   }
 
-  /** Visits the records of an offset range that a consumer can read. The range must be within the log bounds. */
+  /**
+   * Visits the records of an offset range that a consumer can read. The range must be within the
+   * log bounds.
+   */
   void visit(long startOffset, long endOffset, RangeCounter counter) {
     for (int segment = timelines.segmentOf(startOffset);
         segment < timelines.segmentCount();
@@ -165,7 +169,10 @@ final class SegmentSearch implements RangeSearch {
     }
   }
 
-  /** Visits the local segments from the first to the last segment that may contain records in the time window. */
+  /**
+   * Visits the local segments from the first to the last segment that may contain records in the
+   * time window.
+   */
   void visit(TimeWindow window, RangeCounter counter) {
     int first = timelines.firstSegmentAtOrAfter(window.fromMs());
     int last = timelines.lastSegmentAtOrBefore(window.toMs() - 1);
@@ -183,13 +190,13 @@ final class SegmentSearch implements RangeSearch {
   }
 
   @Override
-  public boolean isFirst(long offset) {
+  public boolean isFirstRecord(long offset) {
     if (log.unreplicatedPrefix() != null) {
       return false;
     }
     return timelines.first(hit) == Result.FOUND
         ? hit.offset() >= offset
-        : indexSearch(bounds).isFirst(offset);
+        : indexSearch(bounds).isFirstRecord(offset);
   }
 
   @Override
@@ -210,14 +217,14 @@ final class SegmentSearch implements RangeSearch {
 
   @Override
   public boolean hasRecordBefore(TimeWindow window) {
-    Result result = timelines.lastAtOrBefore(window.toMs() - 1, hit, next);
+    Result result = timelines.lastAtOrBefore(window.toMs() - 1, hit, nextHit);
     return result == Result.NOT_LOADED
         ? indexSearch(bounds).hasRecordBefore(window)
         : result == Result.FOUND;
   }
 
-  private Optional<RecordStamp> found(boolean found) {
-    return found ? Optional.of(stamp(hit)) : Optional.empty();
+  private Optional<RecordStamp> hitIfFound(boolean found) {
+    return found ? Optional.of(toRecordStamp(hit)) : Optional.empty();
   }
 
   private boolean overlaps(int segment, TimeWindow window) {
@@ -237,7 +244,7 @@ final class SegmentSearch implements RangeSearch {
 
   private IndexSearch indexSearch(LogBounds searchBounds) {
     if (lastIndexSearch == null || !lastIndexSearch.bounds().equals(searchBounds)) {
-      earlierOrigin = origin();
+      originOfPreviousSearches = origin();
       lastIndexSearch = new IndexSearch(log, searchBounds, isolation, cancellation);
     }
     return lastIndexSearch;

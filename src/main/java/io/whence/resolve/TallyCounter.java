@@ -5,7 +5,10 @@ import io.whence.record.RecordCursor;
 import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 
-/** Adds the visited records of an offset range to a {@link RecordTally}, which accumulates record counts and timestamp statistics. Not thread-safe. */
+/**
+ * Adds the visited records of an offset range to a {@link RecordTally}, which accumulates record
+ * counts and timestamp statistics. Not thread-safe.
+ */
 record TallyCounter(RecordTally tally) implements RangeCounter {
   @Override
   public boolean visitSummary(long recordCount, long timestampedCount, long minMs, long maxMs) {

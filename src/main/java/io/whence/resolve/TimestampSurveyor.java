@@ -10,17 +10,17 @@ import io.whence.record.RecordCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds records whose timestamps are in the future, missing or out of order. A block (about 4 KiB of the log) is not read if its index summary shows that it has no such records.
- * Not thread-safe.
+ * Finds records whose timestamps are in the future, missing or out of order. A block (about 4 KiB
+ * of the log) is not read if its index summary shows that it has no such records. Not thread-safe.
  */
 final class TimestampSurveyor implements RangeVisitor {
   private final long nowMs;
   private final AnomalyCollector future = new AnomalyCollector();
   private final AnomalyCollector missing = new AnomalyCollector();
-  private final AnomalyCollector disordered = new AnomalyCollector();
+  private final AnomalyCollector outOfOrder = new AnomalyCollector();
   private long recordCount;
-  private long largestMs = -1;
-  private long maxDisorderMs;
+  private long maxTimestampMs = -1;
+  private long maxOutOfOrderMs;
 
   TimestampSurveyor(long nowMs) {
     this.nowMs = nowMs;
@@ -28,7 +28,7 @@ final class TimestampSurveyor implements RangeVisitor {
 
   TimestampSurvey survey() {
     return new TimestampSurvey(
-        recordCount, future.records(), missing.records(), disordered.records(), maxDisorderMs);
+        recordCount, future.records(), missing.records(), outOfOrder.records(), maxOutOfOrderMs);
   }
 
   @Override
@@ -39,11 +39,11 @@ final class TimestampSurveyor implements RangeVisitor {
     boolean hasNoAnomaly =
         block.timestampedRecordCount() == block.recordCount()
             && block.maxMs() <= nowMs
-            && block.minMs() >= largestMs
+            && block.minMs() >= maxTimestampMs
             && block.isInOrder();
     if (hasNoAnomaly) {
       recordCount += block.recordCount();
-      largestMs = block.maxMs();
+      maxTimestampMs = block.maxMs();
     }
     return hasNoAnomaly;
   }
@@ -59,11 +59,11 @@ final class TimestampSurveyor implements RangeVisitor {
     if (timestampMs > nowMs) {
       future.add(batch, record);
     }
-    if (timestampMs < largestMs) {
-      disordered.add(batch, record);
-      maxDisorderMs = Math.max(maxDisorderMs, largestMs - timestampMs);
+    if (timestampMs < maxTimestampMs) {
+      outOfOrder.add(batch, record);
+      maxOutOfOrderMs = Math.max(maxOutOfOrderMs, maxTimestampMs - timestampMs);
     }
-    largestMs = Math.max(largestMs, timestampMs);
+    maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
   }
 
   /** Collects the records with one kind of timestamp anomaly. */

@@ -11,15 +11,18 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the records that a consumer has yet to read, from its offset to the log end. Where possible, a block (about 4 KiB of the log) is counted from its index summary without being read. The block with the first unread record is not counted this way, because that record is part of the result. Not thread-safe.
+ * Summarizes the records that a consumer has yet to read, from its offset to the log end. Where
+ * possible, a block (about 4 KiB of the log) is counted from its index summary without being read.
+ * The block with the first unread record is not counted this way, because that record is part of
+ * the result. Not thread-safe.
  */
 final class UnreadCounter implements RangeCounter {
   private long recordCount;
-  private @Nullable RecordStamp first;
+  private @Nullable RecordStamp firstUnread;
   private long maxTimestampMs = -1;
 
-  UnreadRecords sum() {
-    return new UnreadRecords(recordCount, first, maxTimestampMs);
+  UnreadRecords summary() {
+    return new UnreadRecords(recordCount, firstUnread, maxTimestampMs);
   }
 
   @Override
@@ -27,7 +30,7 @@ final class UnreadCounter implements RangeCounter {
     if (records == 0) {
       return true;
     }
-    if (first == null) {
+    if (firstUnread == null) {
       return false;
     }
     recordCount += records;
@@ -41,21 +44,22 @@ final class UnreadCounter implements RangeCounter {
   public void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset) {
     RecordTally tally = new RecordTally();
     timeline.tally(startOffset, endOffset, tally);
-    if (tally.recordCount() > 0 && first == null) {
+    if (tally.recordCount() > 0 && firstUnread == null) {
       TimelineHit hit = new TimelineHit();
       timeline.firstFrom(startOffset, hit);
-      first = SegmentSearch.stamp(hit);
+      firstUnread = SegmentSearch.toRecordStamp(hit);
     }
-    // A tally's largest timestamp is only an upper bound if its range ends before the last record of the segment. This range extends to the log end, so the value is exact.
-    visitSummary(tally.recordCount(), tally.timedCount(), tally.minMs(), tally.maxMs());
+    // A tally's largest timestamp is only an upper bound if its range ends before the last record
+    // of the segment. This range extends to the log end, so the value is exact.
+    visitSummary(tally.recordCount(), tally.timestampedCount(), tally.minMs(), tally.maxMs());
   }
 
   @Override
   public void visitRecord(RecordBatch batch, RecordCursor record) {
     recordCount++;
     maxTimestampMs = Math.max(maxTimestampMs, record.timestampMs());
-    if (first == null) {
-      first = LogSnapshot.stampOf(batch, record);
+    if (firstUnread == null) {
+      firstUnread = LogSnapshot.stampOf(batch, record);
     }
   }
 }

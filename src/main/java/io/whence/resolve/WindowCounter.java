@@ -34,8 +34,10 @@ final class WindowCounter implements RangeCounter {
 
   @Override
   public boolean visitSummary(long records, long timestampedCount, long minMs, long maxMs) {
-    boolean allOutsideWindow = timestampedCount == 0 || maxMs < window.fromMs() || minMs >= window.toMs();
-    boolean allTimestampsInWindow = !allOutsideWindow && minMs >= window.fromMs() && maxMs < window.toMs();
+    boolean allOutsideWindow =
+        timestampedCount == 0 || maxMs < window.fromMs() || minMs >= window.toMs();
+    boolean allTimestampsInWindow =
+        !allOutsideWindow && minMs >= window.fromMs() && maxMs < window.toMs();
     if (!allOutsideWindow && !allTimestampsInWindow) {
       return false;
     }

@@ -8,7 +8,9 @@ import io.whence.model.WindowResolution;
 import java.util.Optional;
 
 /**
- * Resolves a time window to an offset range. Each instance serves one lookup. A result is flagged as <i>affected by deletion</i> if records that were deleted from the start of the log could have changed it.
+ * Resolves a time window to an offset range. Each instance serves one lookup. A result is flagged
+ * as <i>affected by deletion</i> if records that were deleted from the start of the log could have
+ * changed it.
  */
 final class WindowResolver {
   private final RangeSearch search;
@@ -17,13 +19,15 @@ final class WindowResolver {
 
   WindowResolver(RangeSearch search, TimeWindow window) {
     this.search = search;
-    // Clamp to 0: a negative value marks a record without a timestamp, and such a record must not match any window.
+    // Clamp to 0: a negative value marks a record without a timestamp, and such a record must not
+    // match any window.
     this.window = new TimeWindow(Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
     this.logStartOffset = search.bounds().logStartOffset();
   }
 
   WindowResolution resolve() {
-    // Timestamps can be out of order, so a corrupt or unindexed range anywhere in the log could contain a matching record.
+    // Timestamps can be out of order, so a corrupt or unindexed range anywhere in the log could
+    // contain a matching record.
     search.requireReadable(logStartOffset, search.bounds().endOffset(), window.fromMs());
     Optional<RecordStamp> first = search.firstIn(window);
     if (first.isEmpty()) {
@@ -32,7 +36,7 @@ final class WindowResolver {
     RecordStamp last = search.lastIn(window).orElseThrow();
     OffsetRange range = new OffsetRange(first.get().offset(), last.offset() + 1);
     WindowCounter counts = search.count(range, window);
-    boolean affectedByDeletion = logStartOffset > 0 && search.isFirst(range.startOffset());
+    boolean affectedByDeletion = logStartOffset > 0 && search.isFirstRecord(range.startOffset());
     return new WindowResolution(
         Outcome.FOUND,
         range,

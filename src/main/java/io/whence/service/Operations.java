@@ -39,7 +39,7 @@ import io.whence.service.topic.AppendHandler;
 import io.whence.service.topic.ChangeBarrier;
 import io.whence.service.topic.ExportHandler;
 import io.whence.service.topic.IndexHandlers;
-import io.whence.service.topic.NodeListing;
+import io.whence.service.topic.ListNodesHandler;
 import io.whence.service.topic.ReadHandler;
 import io.whence.service.topic.TopicDescriptions;
 import io.whence.service.topic.TopicEstimates;
@@ -117,7 +117,7 @@ public final class Operations {
   public final Operation<ListTopicsRequest, ListTopicsResponse> listTopics;
   public final Operation<DescribeTopicRequest, DescribeTopicResponse> describeTopic;
   public final Operation<ListNodesRequest, ListNodesResponse> listNodes =
-      lookup("ListNodes", LOOKUP, NodeListing::list);
+      lookup("ListNodes", LOOKUP, ListNodesHandler::list);
   public final Operation<ReadRequest, ReadResponse> read;
   public final Operation.Streaming<ExportRecordsRequest, ExportRecordsResponse> exportRecords;
   public final Operation<CommitOffsetRequest, EncodedMessage> commitOffset =
@@ -204,8 +204,9 @@ public final class Operations {
   private static List<PeerRoute> otherPeerRoutes() {
     return List.of(
         new PeerRoute.Unary<>(
-            NodeListing.PEER_METHOD,
-            lookup(NodeListing.PEER_METHOD.name(), LOOKUP, sync(NodeListing::describeSelf))),
+            ListNodesHandler.PEER_METHOD,
+            lookup(
+                ListNodesHandler.PEER_METHOD.name(), LOOKUP, sync(ListNodesHandler::describeSelf))),
         new PeerRoute.Unary<>(
             TopicDescriptions.PEER_METHOD,
             lookup(TopicDescriptions.PEER_METHOD.name(), LOOKUP, TopicDescriptions::describe)),
@@ -263,7 +264,8 @@ public final class Operations {
   }
 
   /**
-   * Creates the route on which another node notifies this node of a topic change. The operation is declared as a lookup rather than a write, because read-only nodes must accept it too.
+   * Creates the route on which another node notifies this node of a topic change. The operation is
+   * declared as a lookup rather than a write, because read-only nodes must accept it too.
    */
   private static <Q extends Message> PeerRoute route(ChangeBarrier<Q> barrier) {
     return route(barrier.method(), sync(barrier::receive));

@@ -4,7 +4,10 @@ import com.google.protobuf.Message;
 import io.whence.service.call.Operation;
 import io.whence.service.peer.PeerMethod;
 
-/** Binds a method of the peer service, the internal gRPC service through which Whence nodes call each other, to the operation that handles it. */
+/**
+ * Binds a method of the peer service, the internal gRPC service through which Whence nodes call
+ * each other, to the operation that handles it.
+ */
 public sealed interface PeerRoute {
   /** A method with one response. */
   record Unary<Q extends Message, R extends Message>(

@@ -22,10 +22,14 @@ import java.util.function.Supplier;
  * @param cancellation ends the wait early when the call is cancelled
  * @param executor runs the call's work that may block
  * @param permits limits the number of concurrent waits across all calls
- * @param resumer runs the code that follows a wait (the continuation), to keep that code off the Kafka client's network thread
+ * @param continuationExecutor runs the code that follows a wait (the continuation), to keep that
+ *     code off the Kafka client's network thread
  */
 public record BrokerWait(
-    Cancellation cancellation, Executor executor, Semaphore permits, Executor resumer) {
+    Cancellation cancellation,
+    Executor executor,
+    Semaphore permits,
+    Executor continuationExecutor) {
   private static final long POLL_MS = 10;
 
   public BrokerWait(Cancellation cancellation, Executor executor, Semaphore permits) {
@@ -38,8 +42,9 @@ public record BrokerWait(
   }
 
   /**
-   * Sends broker requests. The returned {@code Uni} completes on {@link #resumer} once all requests have completed or the timeout has passed. The caller inspects each response, so that one slow
-   * broker fails only its own partitions.
+   * Sends broker requests. The returned {@code Uni} completes on {@link #continuationExecutor} once
+   * all requests have completed or the timeout has passed. The caller inspects each response, so
+   * that one slow broker fails only its own partitions.
    *
    * @param send sends the requests; not called if no permit is available
    * @param responses extracts the response futures from the result of {@code send}
@@ -71,12 +76,13 @@ public record BrokerWait(
                 throw e;
               }
               return resumeAfter(
-                      allResponses.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS), permits::release)
+                      allResponses.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS),
+                      permits::release)
                   .replaceWith(requests);
             });
   }
 
-  /** Completes on {@link #resumer} after a retry backoff. */
+  /** Completes on {@link #continuationExecutor} after a retry backoff. */
   public Uni<Void> pause(Duration delay) {
     return after(new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS));
   }
@@ -88,12 +94,12 @@ public record BrokerWait(
         .completionStage(wakeup)
         .eventually(unregister)
         .eventually(onWake)
-        .chain(() -> Uni.createFrom().voidItem().runSubscriptionOn(resumer))
+        .chain(() -> Uni.createFrom().voidItem().runSubscriptionOn(continuationExecutor))
         .invoke(cancellation::check);
   }
 
   /**
-   * Completes on {@link #resumer} once a future has completed. The future must enforce
+   * Completes on {@link #continuationExecutor} once a future has completed. The future must enforce
    * its own timeout.
    */
   public Uni<Void> after(CompletableFuture<?> event) {
@@ -132,6 +138,7 @@ public record BrokerWait(
 
   /** Returns whether a wait failed because no permit was available. */
   public static boolean isOverloaded(Throwable failure) {
-    return failure instanceof WhenceException whenceError && whenceError.reason() == ErrorReason.OVERLOADED;
+    return failure instanceof WhenceException whenceError
+        && whenceError.reason() == ErrorReason.OVERLOADED;
   }
 }

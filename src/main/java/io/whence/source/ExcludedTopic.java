@@ -4,7 +4,10 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.Optional;
 
-/** The {@code UNKNOWN_TOPIC} error for a topic that exists in Kafka, but that the source's configuration excludes from being followed (replicated). */
+/**
+ * The {@code UNKNOWN_TOPIC} error for a topic that exists in Kafka, but that the source's
+ * configuration excludes from being followed (replicated).
+ */
 public final class ExcludedTopic {
   private static final String EXCLUDED = "excluded";
 

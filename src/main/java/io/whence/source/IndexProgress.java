@@ -7,7 +7,8 @@ import java.util.OptionalLong;
  *
  * @param fetchedOffsets the number of offsets downloaded so far
  * @param remainingOffsets the number of offsets that remain to be downloaded
- * @param remainingMs the estimated remaining time, based on the average download rate so far; empty until a rate is known
+ * @param remainingMs the estimated remaining time, based on the average download rate so far; empty
+ *     until a rate is known
  */
 public record IndexProgress(
     State state, long fetchedOffsets, long remainingOffsets, OptionalLong remainingMs) {

@@ -2,7 +2,7 @@ package io.whence.source;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.leader.AppendBatch;
-import io.whence.log.segment.RecordKeeper;
+import io.whence.log.segment.RecordRetentionFilter;
 import io.whence.model.OffsetRange;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +19,10 @@ public interface InternalTopic {
    * the stage completes with the batch's offsets once the batch is durable.
    *
    * @param expectedBaseOffset the offset after the caller's previous append, whether or not that
-   *     append is durable yet. If the previous append fails on disk, the log end offset is rolled back and no longer equals this value, so this append fails too.
-   * @return a stage that fails with a {@link io.whence.model.WhenceException} if the batch was not appended; the reason is {@code CONFLICT} if the log ends at another offset
+   *     append is durable yet. If the previous append fails on disk, the log end offset is rolled
+   *     back and no longer equals this value, so this append fails too.
+   * @return a stage that fails with a {@link io.whence.model.WhenceException} if the batch was not
+   *     appended; the reason is {@code CONFLICT} if the log ends at another offset
    */
   CompletionStage<OffsetRange> append(int partition, AppendBatch batch, long expectedBaseOffset);
 
@@ -31,5 +33,5 @@ public interface InternalTopic {
    * @param filter called once for each record of those segments, in offset order
    * @return the number of records removed
    */
-  long compact(int partition, RecordKeeper filter) throws IOException;
+  long compact(int partition, RecordRetentionFilter filter) throws IOException;
 }

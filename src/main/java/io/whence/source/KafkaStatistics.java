@@ -15,13 +15,17 @@ public interface KafkaStatistics {
         new TimeRange(OptionalLong.empty(), OptionalLong.empty());
   }
 
-  /** Returns the number of record bytes that this node downloaded in the last 24 hours, by purpose. */
+  /**
+   * Returns the number of record bytes that this node downloaded in the last 24 hours, by purpose.
+   */
   Map<DownloadPurpose, Long> lastDayBytes();
 
   /** Returns whether a topic is indexed or queued for indexing, on this or another Whence node. */
   boolean isIndexed(String topic);
 
-  /** Emits the recent traffic of all topics, by topic name. The values may be up to 30 seconds old. */
+  /**
+   * Emits the recent traffic of all topics, by topic name. The values may be up to 30 seconds old.
+   */
   Uni<Map<String, TopicActivity>> activity(BrokerWait wait);
 
   Uni<TimeRange> timeRange(String topic, BrokerWait wait);

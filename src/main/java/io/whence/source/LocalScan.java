@@ -7,8 +7,9 @@ import io.whence.model.IsolationLevel;
 import java.util.List;
 
 /**
- * Reads offset ranges of local logs, one range after another, and returns the records in chunks. Each chunk is read from a new log snapshot, because the files
- * of an old snapshot may be deleted while a slow client is reading. Not thread-safe.
+ * Reads offset ranges of local logs, one range after another, and returns the records in chunks.
+ * Each chunk is read from a new log snapshot, because the files of an old snapshot may be deleted
+ * while a slow client is reading. Not thread-safe.
  */
 final class LocalScan implements RecordScan {
   private static final int CHUNK_RECORDS = 10_000;
@@ -18,7 +19,7 @@ final class LocalScan implements RecordScan {
   private final List<Range> ranges;
   private final IsolationLevel isolation;
   private final Cancellation cancellation;
-  private int index;
+  private int rangeIndex;
   private long offsetsRead;
 
   LocalScan(
@@ -31,31 +32,35 @@ final class LocalScan implements RecordScan {
 
   @Override
   public boolean hasNext() {
-    return index < ranges.size();
+    return rangeIndex < ranges.size();
   }
 
   @Override
   public Chunk next() {
-    Range range = ranges.get(index);
+    Range range = ranges.get(rangeIndex);
     long offset = range.startOffset() + offsetsRead;
     long end = range.endOffset();
     LogSnapshot log = source.snapshot(range.partition());
     if (offset < log.logStartOffset()) {
-      throw range.missing(offset);
+      throw range.offsetOutOfRangeError(offset);
     }
     if (end > log.endOffset(isolation)) {
-      throw range.missing(Math.max(offset, log.endOffset(isolation)));
+      throw range.offsetOutOfRangeError(Math.max(offset, log.endOffset(isolation)));
     }
     int maxRecords = (int) Math.min(CHUNK_RECORDS, end - offset);
     List<StoredRecord> records = log.read(offset, maxRecords, CHUNK_BYTES, isolation, cancellation);
     long nextOffset =
-        records.isEmpty() ? end : Math.min(end, records.get(records.size() - 1).stamp().offset() + 1);
+        records.isEmpty()
+            ? end
+            : Math.min(end, records.get(records.size() - 1).stamp().offset() + 1);
     Chunk chunk =
         new Chunk(
-            index, records.stream().filter(record -> record.stamp().offset() < end).toList(), nextOffset);
+            rangeIndex,
+            records.stream().filter(record -> record.stamp().offset() < end).toList(),
+            nextOffset);
     offsetsRead = nextOffset - range.startOffset();
     if (nextOffset == end) {
-      index++;
+      rangeIndex++;
       offsetsRead = 0;
     }
     return chunk;

@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A named set of topics and their logs: a replicated Kafka cluster, an archive (a broker's log directories, opened read-only) or the logs that this server writes itself. Thread-safe.
+ * A named set of topics and their logs: a replicated Kafka cluster, an archive (a broker's log
+ * directories, opened read-only) or the logs that this server writes itself. Thread-safe.
  *
  * <p>Accessing an unknown topic fails with {@code UNKNOWN_TOPIC}, an unknown partition with {@code
  * UNKNOWN_PARTITION}, and any access before {@link #isReady()} returns true with {@code NOT_READY}.
@@ -56,7 +57,9 @@ public interface LogSource {
     return Optional.empty();
   }
 
-  /** Blocks until a topic change is visible to this node's lookups, or until the timeout expires. */
+  /**
+   * Blocks until a topic change is visible to this node's lookups, or until the timeout expires.
+   */
   default void awaitChange(TopicChange change, Duration timeout) {}
 
   /** Returns all topics, sorted by name. */
@@ -65,7 +68,9 @@ public interface LogSource {
   TopicInfo topic(String topic);
 
   /**
-   * Refreshes the metadata used by {@link #topic} and {@link #logs} if the metadata is older than {@code check} allows, and completes after the refresh. Call this method only through {@code PartitionLookups}. It does not block.
+   * Refreshes the metadata used by {@link #topic} and {@link #logs} if the metadata is older than
+   * {@code check} allows, and completes after the refresh. Call this method only through {@code
+   * PartitionLookups}. It does not block.
    *
    * @return the topics whose check failed, with the reason
    */
@@ -75,7 +80,8 @@ public interface LogSource {
   }
 
   /**
-   * Emits the names of Kafka's current topics, to be passed to {@link #checkTopics}. Must be called on a worker thread.
+   * Emits the names of Kafka's current topics, to be passed to {@link #checkTopics}. Must be called
+   * on a worker thread.
    */
   default Uni<List<String>> listTopicNames(BrokerWait wait) {
     return Uni.createFrom().item(List.of());
@@ -111,9 +117,12 @@ public interface LogSource {
   }
 
   /**
-   * Reads the records of a snapshot that are visible at the requested isolation level, including keys and values. The records come from disk or from a broker.
+   * Reads the records of a snapshot that are visible at the requested isolation level, including
+   * keys and values. The records come from disk or from a broker.
    *
-   * @throws WhenceException {@code STALE_TOPIC} if the topic was recreated in Kafka and this source still has the old topic. After a successful read, the caller must also verify that the topic ID has not changed.
+   * @throws WhenceException {@code STALE_TOPIC} if the topic was recreated in Kafka and this source
+   *     still has the old topic. After a successful read, the caller must also verify that the
+   *     topic ID has not changed.
    */
   default List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
     return log.read(
@@ -128,17 +137,21 @@ public interface LogSource {
     return snapshot(partition);
   }
 
-  /** Starts a scan of at most one range per partition. No records are read until the first chunk is requested. */
+  /**
+   * Starts a scan of at most one range per partition. No records are read until the first chunk is
+   * requested.
+   */
   default RecordScan scan(
       List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
     return new LocalScan(this, ranges, isolation, cancellation);
   }
 
   /**
-   * Returns logs for DescribeTopic, which needs only the start and end offsets. An unindexed partition gets a
-   * snapshot without segments. This may wait for brokers, so call it on a worker thread.
+   * Returns logs for DescribeTopic, which needs only the start and end offsets. An unindexed
+   * partition gets a snapshot without segments. This may wait for brokers, so call it on a worker
+   * thread.
    */
-  default PartitionLogs logsOrBounds(
+  default PartitionLogs logsForDescribe(
       String topic, List<Integer> partitions, Cancellation cancellation) {
     return logs(topic);
   }
@@ -152,8 +165,9 @@ public interface LogSource {
   default void requestIndex(String topic, long fromMs) {}
 
   /**
-   * Records that a client queried a topic, which keeps the topic's on-demand index from expiring. If the query must not be served by the brokers ({@code localOnly}) and {@link #countMiss} was called for the topic earlier, this method also starts indexing the topic. Never
-   * blocks.
+   * Records that a client queried a topic, which keeps the topic's on-demand index from expiring.
+   * If the query must not be served by the brokers ({@code localOnly}) and {@link #countMiss} was
+   * called for the topic earlier, this method also starts indexing the topic. Never blocks.
    */
   default void recordQuery(String topic, boolean localOnly) {}
 
@@ -167,7 +181,10 @@ public interface LogSource {
     return true;
   }
 
-  /** Returns the interface for managing on-demand indexes; empty unless the source is configured with {@code start=on-demand}. */
+  /**
+   * Returns the interface for managing on-demand indexes; empty unless the source is configured
+   * with {@code start=on-demand}.
+   */
   default Optional<OnDemandIndex> onDemandIndex() {
     return Optional.empty();
   }
@@ -184,7 +201,9 @@ public interface LogSource {
   }
 
   /**
-   * Returns whether older records were requested, but cannot be added to the index by a backfill (a download of older offsets). Listeners registered with {@link #watch} are notified when this becomes true.
+   * Returns whether older records were requested, but cannot be added to the index by a backfill (a
+   * download of older offsets). Listeners registered with {@link #watch} are notified when this
+   * becomes true.
    */
   default boolean isBackfillBlocked(TopicPartition partition) {
     return false;
@@ -197,13 +216,17 @@ public interface LogSource {
     return Optional.empty();
   }
 
-  /** Returns the progress of the local replicas of the topics that match the filter. The list is empty unless {@link #isFollower} returns true. */
+  /**
+   * Returns the progress of the local replicas of the topics that match the filter. The list is
+   * empty unless {@link #isFollower} returns true.
+   */
   default List<ReplicaProgress> replicas(Predicate<String> topicFilter) {
     return List.of();
   }
 
   /**
-   * Returns the Whence cluster whose nodes share this source; empty if the source is not shared with other nodes.
+   * Returns the Whence cluster whose nodes share this source; empty if the source is not shared
+   * with other nodes.
    */
   default Optional<Cluster> cluster() {
     return Optional.empty();
@@ -215,8 +238,8 @@ public interface LogSource {
   }
 
   /**
-   * Completes once the replicas contain all records that their leaders had when this method was called.
-   * Call this method only through {@code PartitionLookups}. It does not block.
+   * Completes once the replicas contain all records that their leaders had when this method was
+   * called. Call this method only through {@code PartitionLookups}. It does not block.
    *
    * @return the partitions that did not catch up, with the reason
    */
@@ -225,14 +248,19 @@ public interface LogSource {
     return Uni.createFrom().item(Map.of());
   }
 
-  /** Returns the client that reads unindexed offsets. Call this method only through {@code PartitionLookups}. */
+  /**
+   * Returns the client that reads unindexed offsets. Call this method only through {@code
+   * PartitionLookups}.
+   */
   default Optional<Brokers> brokers() {
     return Optional.empty();
   }
 
   /**
-   * Registers a listener for new records that may be at or after a timestamp. The listener is also called when the topic is deleted, a transaction completes or a replica recovers from a retriable error. While a replica has a non-retriable error, the listener is called periodically. Take the {@link #snapshot} after registering, so that
-   * no record is missed.
+   * Registers a listener for new records that may be at or after a timestamp. The listener is also
+   * called when the topic is deleted, a transaction completes or a replica recovers from a
+   * retriable error. While a replica has a non-retriable error, the listener is called
+   * periodically. Take the {@link #snapshot} after registering, so that no record is missed.
    *
    * @param targetMs the timestamp, in epoch milliseconds
    * @param onRecords runs on any thread, possibly before this returns, and must not block
@@ -249,7 +277,9 @@ public interface LogSource {
   }
 
   /**
-   * Returns an upper bound on the staleness of the logs, which is the time since they were last known to be up to date. The result is 0 for logs that this server writes. For an archive, it is the time since the archive was opened. See {@link PartitionLogs#stalenessMs} for per-partition
+   * Returns an upper bound on the staleness of the logs, which is the time since they were last
+   * known to be up to date. The result is 0 for logs that this server writes. For an archive, it is
+   * the time since the archive was opened. See {@link PartitionLogs#stalenessMs} for per-partition
    * values.
    */
   long stalenessMs();

@@ -17,7 +17,8 @@ public interface OnDemandIndex {
    *
    * @param fromMs the time from which records are indexed; empty if there is no index, or if it
    *     covers only new records
-   * @param pinned whether {@link #start} exempted the index from expiring when idle, and from the limit on how many bytes of older records are downloaded ({@code maxBackfillBytes})
+   * @param pinned whether {@link #start} exempted the index from expiring when idle, and from the
+   *     limit on how many bytes of older records are downloaded ({@code maxBackfillBytes})
    * @param expiresMs the time at which the index is dropped unless it is queried again
    */
   record State(
@@ -30,9 +31,10 @@ public interface OnDemandIndex {
   /**
    * A message that notifies the other Whence nodes that a topic was queried on this node.
    *
-   * @param started true if the topic's index is in use; false if the brokers served the query because the index did not cover it
+   * @param indexInUse true if the topic's index is in use; false if the brokers served the query
+   *     because the index did not cover it
    */
-  record Notice(String topic, long fromMs, boolean started) {}
+  record Notice(String topic, long fromMs, boolean indexInUse) {}
 
   State state(String topic);
 
@@ -54,8 +56,11 @@ public interface OnDemandIndex {
    */
   void drop(String topic);
 
-  /** Removes and returns the notices that are waiting to be sent to other nodes, up to a fixed limit. Does not block. */
-  List<Notice> takeNotices();
+  /**
+   * Removes and returns the notices that are waiting to be sent to other nodes, up to a fixed
+   * limit. Does not block.
+   */
+  List<Notice> drainNotices();
 
   /** Handles a notice received from another node. Does not block. */
   void receive(Notice notice);

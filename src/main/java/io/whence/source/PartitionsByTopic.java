@@ -29,7 +29,8 @@ public final class PartitionsByTopic extends AbstractCollection<TopicPartition> 
     }
     PartitionsByTopic set = new PartitionsByTopic();
     numbersByTopic.forEach(
-        (topic, partitionNumbers) -> set.put(topic, partitionNumbers.build().sorted().distinct().toArray()));
+        (topic, partitionNumbers) ->
+            set.put(topic, partitionNumbers.build().sorted().distinct().toArray()));
     return set;
   }
 

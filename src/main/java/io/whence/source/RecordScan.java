@@ -14,7 +14,7 @@ public interface RecordScan extends AutoCloseable {
   /** The nonempty range {@code [startOffset, endOffset)} of a partition. */
   record Range(TopicPartition partition, long startOffset, long endOffset) {
     /** Returns the error for an offset of this range that is outside the log. */
-    public WhenceException missing(long offset) {
+    public WhenceException offsetOutOfRangeError(long offset) {
       return WhenceException.of(
           ErrorReason.OFFSET_OUT_OF_RANGE,
           "offset %s of %s is outside the log, for example after retention or truncation; look up the offsets of the time range again"
@@ -29,13 +29,16 @@ public interface RecordScan extends AutoCloseable {
   }
 
   /**
-   * A consecutive group of records from one range. A chunk starts where the previous chunk of that range ended, and ends before {@code nextOffset}.
+   * A consecutive group of records from one range. A chunk starts where the previous chunk of that
+   * range ended, and ends before {@code nextOffset}.
    */
   record Chunk(int rangeIndex, List<StoredRecord> records, long nextOffset) {}
 
   boolean hasNext();
 
-  /** Blocks until the next chunk is available, and returns it. The chunk may belong to any range. */
+  /**
+   * Blocks until the next chunk is available, and returns it. The chunk may belong to any range.
+   */
   Chunk next();
 
   /** Throws if a broker reports that a topic was recreated. Call it after the last chunk. */

@@ -6,7 +6,8 @@ import java.util.OptionalLong;
 /**
  * The state of one local replica of a Kafka partition.
  *
- * @param lagOffsets the number of offsets by which the replica lags the leader's last known high watermark; empty if the high watermark is unknown
+ * @param lagOffsets the number of offsets by which the replica lags the leader's last known high
+ *     watermark; empty if the high watermark is unknown
  * @param stalenessMs the time since the replica was last in sync with the leader; empty until it
  *     has caught up
  */
@@ -15,7 +16,10 @@ public record ReplicaProgress(
     IndexProgress index,
     OptionalLong lagOffsets,
     OptionalLong stalenessMs) {
-  /** Returns whether the replica is not indexed yet, or is still catching up or backfilling (downloading older offsets). */
+  /**
+   * Returns whether the replica is not indexed yet, or is still catching up or backfilling
+   * (downloading older offsets).
+   */
   public boolean isWarming() {
     return index.state() != IndexProgress.State.FOLLOWING;
   }

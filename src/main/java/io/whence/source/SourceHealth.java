@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * @param reason a description of the first problem; empty if there is none
  */
 public record SourceHealth(State state, Partitions partitions, String reason) {
-  private static final Partitions UNCOUNTED = new Partitions(0, 0, 0, 0, -1, -1);
+  private static final Partitions NO_STATISTICS = new Partitions(0, 0, 0, 0, -1, -1);
 
   /** The overall state of a source. */
   public enum State {
@@ -17,7 +17,9 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
     LOADING,
     /** All partitions are served. */
     READY,
-    /** The source is serving, but some partitions are unavailable or may soon become unavailable. */
+    /**
+     * The source is serving, but some partitions are unavailable or may soon become unavailable.
+     */
     STALE,
     /** No partition is served. */
     NOT_SERVING
@@ -26,18 +28,19 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
   /**
    * Statistics of a source's replicas.
    *
-   * @param followed the number of replicas
+   * @param replicaCount the number of replicas
    * @param caughtUp the number of replicas that have caught up with their leaders since startup
-   * @param serving the number of replicas that serve lookups, because they have caught up and are not too
-   *     stale
+   * @param serving the number of replicas that serve lookups, because they have caught up and are
+   *     not too stale
    * @param failing the number of replicas whose fetches currently fail for a known reason
    * @param oldestMs the longest time since any replica was last known to be in sync with its
    *     leader; negative if none has been in sync yet
    * @param compactionCheckAgeMs the longest time since any replica was checked for records that
-   *     Kafka's log cleaner removed; negative if no partition has been checked. This value is an upper bound on how long a removed record may have remained in a replica.
+   *     Kafka's log cleaner removed; negative if no partition has been checked. This value is an
+   *     upper bound on how long a removed record may have remained in a replica.
    */
   public record Partitions(
-      int followed,
+      int replicaCount,
       int caughtUp,
       int serving,
       int failing,
@@ -51,7 +54,7 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
 
   /** Returns a health status without replica statistics. */
   public static SourceHealth of(State state, String reason) {
-    return new SourceHealth(state, UNCOUNTED, reason);
+    return new SourceHealth(state, NO_STATISTICS, reason);
   }
 
   public boolean isServing() {

@@ -23,11 +23,15 @@ public interface SourceWriter {
   /** Creates an empty topic. {@code config} uses Kafka's setting names. */
   TopicInfo createTopic(String topic, int partitionCount, Map<String, String> config);
 
-  /** Deletes a topic and its records, provided that the topic has the ID {@code expectedId}, if one is given. */
+  /**
+   * Deletes a topic and its records, provided that the topic has the ID {@code expectedId}, if one
+   * is given.
+   */
   TopicInfo deleteTopic(String topic, Optional<TopicId> expectedId);
 
   /**
-   * Checks that a topic accepts appends. Returns any settings that affect appends but are not included in {@link TopicInfo#config}. This may wait for brokers.
+   * Checks that a topic accepts appends. Returns any settings that affect appends but are not
+   * included in {@link TopicInfo#config}. This may wait for brokers.
    */
   default Map<String, String> appendSettings(String topic) {
     return Map.of();
@@ -37,7 +41,8 @@ public interface SourceWriter {
   CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch);
 
   /**
-   * Advances log start offsets in the given order. If the call is cancelled, the remaining trims are skipped.
+   * Advances log start offsets in the given order. If the call is cancelled, the remaining trims
+   * are skipped.
    *
    * @return for each trim, a completed future with the resulting log start offset or the failure
    */

@@ -5,7 +5,8 @@ import io.whence.model.TopicPartition;
 import java.util.Map;
 
 /**
- * A topic change that Kafka has acknowledged. It is passed to the source directly, so that Whence's replicas do not have to wait for the next poll to discover the change.
+ * A topic change that Kafka has acknowledged. It is passed to the source directly, so that Whence's
+ * replicas do not have to wait for the next poll to discover the change.
  */
 public sealed interface TopicChange {
   /** A topic was created. */

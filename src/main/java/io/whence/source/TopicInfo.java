@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id null if the log does not record a topic ID
  * @param partitionCount the highest partition number plus one
- * @param config the topic's settings, keyed by Kafka's setting names; empty if the source does not know them
+ * @param config the topic's settings, keyed by Kafka's setting names; empty if the source does not
+ *     know them
  */
 public record TopicInfo(
     String name, @Nullable TopicId id, int partitionCount, Map<String, String> config) {

@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
  * A source that owns and writes its logs. Thread-safe.
  *
  * <p>Internal topics are written through {@link InternalTopic} only; {@link #createTopic}, {@link
- * #deleteTopic}, {@link #append} and {@link #trim} reject internal topics with {@code INTERNAL_TOPIC}.
+ * #deleteTopic}, {@link #append} and {@link #trim} reject internal topics with {@code
+ * INTERNAL_TOPIC}.
  */
 public interface WritableLogSource extends LogSource, SourceWriter {
   @Override
@@ -32,7 +33,8 @@ public interface WritableLogSource extends LogSource, SourceWriter {
    * partition count or settings differ.
    *
    * @param name must satisfy {@link io.whence.model.TopicName#isInternal}
-   * @param config the topic's settings, keyed by Kafka's setting names; unknown names and invalid values are rejected
+   * @param config the topic's settings, keyed by Kafka's setting names; unknown names and invalid
+   *     values are rejected
    */
   InternalTopic createInternalTopic(String name, int partitionCount, Map<String, String> config);
 

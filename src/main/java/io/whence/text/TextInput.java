@@ -11,7 +11,8 @@ public final class TextInput {
   private TextInput() {}
 
   /**
-   * Reads UTF-8, UTF-16 or UTF-32 text. Removes a byte order mark at the start of any line, because input that was concatenated from several files can contain several marks.
+   * Reads UTF-8, UTF-16 or UTF-32 text. Removes a byte order mark at the start of any line, because
+   * input that was concatenated from several files can contain several marks.
    *
    * @param fallback the charset for input that is not valid UTF-8
    * @throws IOException if the input is unreadable, too large or not text
@@ -30,7 +31,8 @@ public final class TextInput {
     if (text.indexOf(0) >= 0) {
       throw new IOException("it is binary or mixes encodings; save it as UTF-8 text");
     }
-    // Remove byte order marks, including a UTF-8 mark that was decoded as ISO 8859-1, and a trailing DOS end-of-file character (Ctrl-Z).
+    // Remove byte order marks, including a UTF-8 mark that was decoded as ISO 8859-1, and a
+    // trailing DOS end-of-file character (Ctrl-Z).
     return text.replaceAll("(?<![^\r\n])(?:\uFEFF+|ï»¿)|\\x1A\\z", "");
   }
 

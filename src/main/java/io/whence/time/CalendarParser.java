@@ -15,11 +15,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Parses text that consists of a date, an optional time of day and an optional time zone. Immutable. */
+/**
+ * Parses text that consists of a date, an optional time of day and an optional time zone.
+ * Immutable.
+ */
 record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
-  private static final List<String> DAYS = List.of("yesterday", "today", "tomorrow");
+  private static final List<String> RELATIVE_DAY_NAMES = List.of("yesterday", "today", "tomorrow");
   private static final Pattern NAMED_DAY =
-      Pattern.compile("(?i)(?:(.+) )?(" + String.join("|", DAYS) + ")\\b(.*)");
+      Pattern.compile("(?i)(?:(.+) )?(" + String.join("|", RELATIVE_DAY_NAMES) + ")\\b(.*)");
 
   /**
    * Matches a UTC offset with an optional suffix. Java, JavaScript and Go print a zone name after
@@ -43,7 +46,7 @@ record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
     }
     String time = Objects.requireNonNullElse(namedDay.group(1), "") + namedDay.group(3);
     ClockText clock = ClockText.parse(time.replaceFirst("(?i)\\bnoon\\b", "12:00"));
-    int dayOffset = DAYS.indexOf(namedDay.group(2).toLowerCase(Locale.ROOT)) - 1;
+    int dayOffset = RELATIVE_DAY_NAMES.indexOf(namedDay.group(2).toLowerCase(Locale.ROOT)) - 1;
     return combine(LocalDate.ofInstant(now, zone(clock.zone())).plusDays(dayOffset), clock);
   }
 
@@ -64,7 +67,7 @@ record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
             .filter(candidate -> abbreviation.format(candidate).equalsIgnoreCase(clock.zone()))
             .toList();
     if (matches.size() != 1) {
-      throw ambiguous(clock.zone());
+      throw ambiguousZoneError(clock.zone());
     }
     return new ParsedTime.Absolute(matches.get(0).toOffsetDateTime());
   }
@@ -79,7 +82,7 @@ record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
       return ZoneParser.parse(region.group(1));
     }
     if (isAbbreviation(text)) {
-      return defaultZone.orElseThrow(() -> ambiguous(text));
+      return defaultZone.orElseThrow(() -> ambiguousZoneError(text));
     }
     if (!text.isEmpty()) {
       throw TimeFormatException.unrecognized();
@@ -94,7 +97,7 @@ record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
     return text.matches("[A-Za-z]{2,5}");
   }
 
-  private static TimeFormatException ambiguous(String abbreviation) {
+  private static TimeFormatException ambiguousZoneError(String abbreviation) {
     return new TimeFormatException(
         "has the abbreviation "
             + abbreviation

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * Parses durations such as {@code 1h30m}, {@code 1.5 hours} and {@code PT2H}. A day is 24 hours.
  */
 public final class DurationParser {
-  private static final Pattern PART =
+  private static final Pattern AMOUNT_AND_UNIT =
       Pattern.compile("(?i)\\G(\\d*\\.\\d+|\\d+(?:,\\d{1,2})?|an?(?= )) ?([a-z]+),? ?(?:and )?");
 
   /**
@@ -36,7 +36,7 @@ public final class DurationParser {
     try {
       return cleaned.matches("[Pp].*")
           ? Optional.of(Duration.parse(cleaned)).filter(duration -> !duration.isNegative())
-          : sum(cleaned);
+          : sumComponents(cleaned);
     } catch (DateTimeException | ArithmeticException e) {
       return Optional.empty();
     }
@@ -48,9 +48,9 @@ public final class DurationParser {
         whole.longValueExact(), seconds.subtract(whole).movePointRight(9).longValue());
   }
 
-  private static Optional<Duration> sum(String text) {
+  private static Optional<Duration> sumComponents(String text) {
     BigDecimal millis = BigDecimal.ZERO;
-    Matcher component = PART.matcher(text);
+    Matcher component = AMOUNT_AND_UNIT.matcher(text);
     do {
       OptionalLong unit = component.find() ? unitMillis(component.group(2)) : OptionalLong.empty();
       if (unit.isEmpty()) {

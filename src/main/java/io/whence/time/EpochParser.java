@@ -6,7 +6,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses epoch times, and rejects numbers that are probably not exact epoch times, such as the date 20240309. If {@code allowUnusual} is true, digits that look like a date are accepted as epoch milliseconds. Immutable. */
+/**
+ * Parses epoch times, and rejects numbers that are probably not exact epoch times, such as the date
+ * 20240309. If {@code allowUnusual} is true, digits that look like a date are accepted as epoch
+ * milliseconds. Immutable.
+ */
 record EpochParser(Optional<EpochUnit> unit, boolean allowUnusual) {
   private static final Pattern NUMBER =
       Pattern.compile(
@@ -16,19 +20,19 @@ record EpochParser(Optional<EpochUnit> unit, boolean allowUnusual) {
   private static final String YEAR = "(19[7-9]\\d|20\\d\\d)";
   private static final String MONTH = "(0[1-9]|1[0-2])";
   private static final String DAY = "(0[1-9]|[12]\\d|3[01])";
-  private static final String MINUTE = "([01]\\d|2[0-4])[0-5]\\d";
+  private static final String HOUR_AND_MINUTE = "([01]\\d|2[0-4])[0-5]\\d";
 
   /**
    * Matches digit strings that look like a calendar date, such as 20240309. It never matches 13
    * digits, which is the length of epoch milliseconds from 2001 to 2286.
    */
-  private static final Pattern CALENDAR =
+  private static final Pattern DATE_LIKE_DIGITS =
       Pattern.compile(
           String.join(
               "|",
               YEAR + MONTH + DAY + "(\\d{2}|\\d{4}|\\d{6}|\\d{9})?",
-              DAY + DAY + YEAR + MINUTE + "(\\d{2})?",
-              "\\d{2}" + MONTH + DAY + MINUTE + "[0-5]\\d"));
+              DAY + DAY + YEAR + HOUR_AND_MINUTE + "(\\d{2})?",
+              "\\d{2}" + MONTH + DAY + HOUR_AND_MINUTE + "[0-5]\\d"));
 
   Optional<ParsedTime> parse(String text) {
     if (text.matches("\\d[.,]\\d+[Ee]\\+?\\d+")) {
@@ -49,7 +53,7 @@ record EpochParser(Optional<EpochUnit> unit, boolean allowUnusual) {
       return Optional.of(
           new ParsedTime.Epoch(explicitUnit.get().instant(count), explicitUnit.get()));
     }
-    if (!allowUnusual && CALENDAR.matcher(whole).matches()) {
+    if (!allowUnusual && DATE_LIKE_DIGITS.matcher(whole).matches()) {
       throw new TimeFormatException(
           "looks like a calendar date, but digits are read as epoch time; write a date as"
               + " 2024-03-09T02:00",

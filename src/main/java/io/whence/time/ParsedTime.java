@@ -13,7 +13,10 @@ import java.util.Optional;
  * Immutable.
  */
 public sealed interface ParsedTime {
-  /** An integer that was given without a unit. The caller must check that it is a plausible time in epoch milliseconds. */
+  /**
+   * An integer that was given without a unit. The caller must check that it is a plausible time in
+   * epoch milliseconds.
+   */
   record EpochMillis(long value) implements ParsedTime {}
 
   /** An epoch time with an explicit unit. */

@@ -5,7 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Cleans up a pasted time by removing surrounding quotes and brackets, normalizing typographic dashes and spaces, and decoding common URL escapes.
+ * Cleans up a pasted time by removing surrounding quotes and brackets, normalizing typographic
+ * dashes and spaces, and decoding common URL escapes.
  */
 final class PastedText {
   private static final int MAX_CHARACTERS = 200;
@@ -14,7 +15,9 @@ final class PastedText {
       Pattern.compile("(?:" + QUOTES + "|[ \\[(<])*(.*?)(?:" + QUOTES + "|[ \\])>,;.])*");
 
   /**
-   * Matches a time range such as {@code 14:00-15:00}. Log timestamps with a negative UTC offset, such as {@code 14:00:00-05:00} or {@code 14:00 -0500}, do not match, because the offset follows seconds or a space.
+   * Matches a time range such as {@code 14:00-15:00}. Log timestamps with a negative UTC offset,
+   * such as {@code 14:00:00-05:00} or {@code 14:00 -0500}, do not match, because the offset follows
+   * seconds or a space.
    */
   private static final Pattern RANGE =
       Pattern.compile(

@@ -1,7 +1,8 @@
 package io.whence.time;
 
 /**
- * Thrown when time input is invalid or ambiguous. The message is a sentence without a subject, such as "has no date". The caller prepends the input to produce "'14:00' has no date". Immutable.
+ * Thrown when time input is invalid or ambiguous. The message is a sentence without a subject, such
+ * as "has no date". The caller prepends the input to produce "'14:00' has no date". Immutable.
  */
 public final class TimeFormatException extends RuntimeException {
   private static final long serialVersionUID = 1L;

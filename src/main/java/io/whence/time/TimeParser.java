@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * @param unit the unit of epoch times
  * @param allowUnusual whether to read digits as epoch milliseconds even if they look like a
  *     calendar date
- * @param now the current time, against which {@code yesterday}, {@code today} and times such as {@code in 1h} are resolved
+ * @param now the current time, against which {@code yesterday}, {@code today} and times such as
+ *     {@code in 1h} are resolved
  */
 public record TimeParser(
     Optional<ZoneId> zone, Optional<EpochUnit> unit, boolean allowUnusual, Instant now) {
@@ -36,7 +37,7 @@ public record TimeParser(
     try {
       return new EpochParser(unit, allowUnusual)
           .parse(cleaned)
-          .or(() -> relative(cleaned))
+          .or(() -> parseRelative(cleaned))
           .orElseGet(() -> new CalendarParser(zone, now).parse(cleaned));
     } catch (DateTimeException | ArithmeticException e) {
       throw new TimeFormatException("does not exist: " + e.getMessage());
@@ -51,7 +52,7 @@ public record TimeParser(
     return DurationParser.parse(PAST_MARKER.matcher(PastedText.clean(text)).replaceFirst(""));
   }
 
-  private Optional<ParsedTime> relative(String text) {
+  private Optional<ParsedTime> parseRelative(String text) {
     // PastedText.clean has already removed the closing parenthesis of now().
     if (text.matches("(?i)now\\(?")) {
       return Optional.of(new ParsedTime.Ago(Duration.ZERO));

@@ -4,7 +4,10 @@ import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** Parses UTC offsets and case-insensitive IANA zone names. {@code UTC+8} means eight hours ahead of UTC, unlike in the POSIX {@code TZ} variable. */
+/**
+ * Parses UTC offsets and case-insensitive IANA zone names. {@code UTC+8} means eight hours ahead of
+ * UTC, unlike in the POSIX {@code TZ} variable.
+ */
 public final class ZoneParser {
   static final String OFFSET =
       "(?:(?:UTC|GMT|UT) ?)?[+-](?:\\d{4}|\\d{1,2}(?::\\d{2})?)|UTC|GMT|UT|Z";

@@ -1,9 +1,15 @@
 package io.whence.timeline;
 
 /**
- * Decodes one frame of {@link RecordFrames}. A <em>frame</em> is a bit-packed block of a few hundred rows that starts at index {@code frameStart} of the array {@code words}. A <em>row</em> is a run of records with consecutive offsets and one timestamp, usually a single record. Stateless.
+ * Decodes one frame of {@link RecordFrames}. A <em>frame</em> is a bit-packed block of a few
+ * hundred rows that starts at index {@code frameStart} of the array {@code words}. A <em>row</em>
+ * is a run of records with consecutive offsets and one timestamp, usually a single record.
+ * Stateless.
  *
- * <p>A straight line is fitted to the timestamps, and another to the offsets. Each value is stored as its distance above its line. A row's <em>band</em> is the range of timestamps that the row could have: from the line's value at that row to that value plus the frame's largest distance. A search decodes only the rows whose band contains the requested time.
+ * <p>A straight line is fitted to the timestamps, and another to the offsets. Each value is stored
+ * as its distance above its line. A row's <em>band</em> is the range of timestamps that the row
+ * could have: from the line's value at that row to that value plus the frame's largest distance. A
+ * search decodes only the rows whose band contains the requested time.
  *
  * <pre>
  * word 0  header fields, from the lowest bit:
@@ -11,7 +17,7 @@ package io.whence.timeline;
  *           9 bits      row count
  *           9 bits      base run length, minus one
  *           22 bits     height of the band in milliseconds; all ones if there is no usable band
- * word 1  int32 slopes of the timestamp line (low half) and offset line, see {@link Steps#line}
+ * word 1  int32 slopes of the timestamp line (low half) and offset line, see {@link PackedTable#line}
  * word 2  value of the timestamp line at row 0
  * word 3  value of the offset line at row 0
  * rest    the timestamp distances, the offset distances, and the run lengths minus the base
@@ -31,7 +37,8 @@ final class Frame {
   static final int LENGTH = 2;
 
   /**
-   * An upper bound on how much the value of a fitted line increases within one frame. An increase up to this bound can be converted to the slope's fixed-point format without overflow.
+   * An upper bound on how much the value of a fitted line increases within one frame. An increase
+   * up to this bound can be converted to the slope's fixed-point format without overflow.
    */
   private static final long MAX_RISE = 1L << 40;
 
@@ -80,14 +87,14 @@ final class Frame {
   }
 
   private static long lineMs(long[] words, int frameStart, int row) {
-    return words[frameStart + 2] + Steps.line((int) words[frameStart + 1], row);
+    return words[frameStart + 2] + PackedTable.line((int) words[frameStart + 1], row);
   }
 
   static long firstOffset(long[] words, int frameStart, int row) {
     long header = words[frameStart];
     int width = width(header, OFFSET);
     return words[frameStart + 3]
-        + Steps.line((int) (words[frameStart + 1] >>> Integer.SIZE), row)
+        + PackedTable.line((int) (words[frameStart + 1] >>> Integer.SIZE), row)
         + bits(
             words,
             frameStart,
@@ -107,7 +114,7 @@ final class Frame {
   }
 
   private static long bits(long[] words, int frameStart, int bit, int width) {
-    return Steps.bits(words, (long) (frameStart + HEADER_WORDS) * Long.SIZE + bit, width);
+    return PackedTable.bits(words, (long) (frameStart + HEADER_WORDS) * Long.SIZE + bit, width);
   }
 
   /** Returns the first row with a record at or above an offset, or else the row count. */
@@ -134,7 +141,7 @@ final class Frame {
   private static boolean hasOneRowPerOffset(long[] words, int frameStart) {
     return width(words[frameStart], OFFSET) == 0
         && !hasRuns(words[frameStart])
-        && words[frameStart + 1] >>> Integer.SIZE == 1 << Steps.SLOPE_BITS;
+        && words[frameStart + 1] >>> Integer.SIZE == 1 << PackedTable.SLOPE_BITS;
   }
 
   /**
@@ -149,7 +156,7 @@ final class Frame {
     // distances 64 bits at a time.
     int slope = (int) words[frameStart + 1];
     long rise = Math.max(0, timestampMs - words[frameStart + 2]);
-    long requiredDistance = (rise << Steps.SLOPE_BITS) - (long) slope * fromRow;
+    long requiredDistance = (rise << PackedTable.SLOPE_BITS) - (long) slope * fromRow;
     long mask = (1L << width) - 1;
     long distances = 0;
     int loadedBits = 0;
@@ -158,7 +165,7 @@ final class Frame {
         distances = bits(words, frameStart, row * width, Long.SIZE);
         loadedBits = Long.SIZE;
       }
-      if ((distances & mask) << Steps.SLOPE_BITS >= requiredDistance) {
+      if ((distances & mask) << PackedTable.SLOPE_BITS >= requiredDistance) {
         return row;
       }
       distances >>>= width;
@@ -167,7 +174,10 @@ final class Frame {
     }
   }
 
-  /** Returns the first row, starting at {@code fromRow}, whose timestamp is in {@code [fromMs, lastMs]}, or -1 if there is none. The time bounds must not be negative. */
+  /**
+   * Returns the first row, starting at {@code fromRow}, whose timestamp is in {@code [fromMs,
+   * lastMs]}, or -1 if there is none. The time bounds must not be negative.
+   */
   static int firstIn(long[] words, int frameStart, int fromRow, long fromMs, long lastMs) {
     int rows = rows(words, frameStart);
     for (int row = Math.max(fromRow, rowsBefore(words, frameStart, fromMs)); row < rows; row++) {
@@ -179,7 +189,10 @@ final class Frame {
     return -1;
   }
 
-  /** Returns the last row before row {@code end} whose timestamp is in {@code [fromMs, lastMs]}, or -1 if there is none. The time bounds must not be negative. */
+  /**
+   * Returns the last row before row {@code end} whose timestamp is in {@code [fromMs, lastMs]}, or
+   * -1 if there is none. The time bounds must not be negative.
+   */
   static int lastIn(long[] words, int frameStart, int end, long fromMs, long lastMs) {
     for (int row = end - 1; row >= 0; row--) {
       long ms = timestampMs(words, frameStart, row);
@@ -195,27 +208,29 @@ final class Frame {
   }
 
   /**
-   * Returns the number of leading rows whose band lies entirely below {@code timestampMs}. A search can skip these rows without decoding them. The timestamp must not be negative.
+   * Returns the number of leading rows whose band lies entirely below {@code timestampMs}. A search
+   * can skip these rows without decoding them. The timestamp must not be negative.
    */
   static int rowsBefore(long[] words, int frameStart, long timestampMs) {
     int band = band(words, frameStart);
-    return band == NO_BAND ? 0 : rowOnLine(words, frameStart, timestampMs - band);
+    return band == NO_BAND ? 0 : firstRowWhereLineReaches(words, frameStart, timestampMs - band);
   }
 
   /**
-   * Returns the first row whose band lies entirely above {@code lastMs}, or the row count if there is none. A search can skip that row and all later rows. The timestamp must not be negative.
+   * Returns the first row whose band lies entirely above {@code lastMs}, or the row count if there
+   * is none. A search can skip that row and all later rows. The timestamp must not be negative.
    */
   static int rowsUpTo(long[] words, int frameStart, long lastMs) {
     return (lastMs == Long.MAX_VALUE || band(words, frameStart) == NO_BAND)
         ? rows(words, frameStart)
-        : rowOnLine(words, frameStart, lastMs + 1);
+        : firstRowWhereLineReaches(words, frameStart, lastMs + 1);
   }
 
   /**
    * Returns the first row at which the fitted line reaches a time, or the row count if it never
    * does.
    */
-  private static int rowOnLine(long[] words, int frameStart, long timestampMs) {
+  private static int firstRowWhereLineReaches(long[] words, int frameStart, long timestampMs) {
     long rise = timestampMs - words[frameStart + 2];
     int slope = (int) words[frameStart + 1];
     if (rise <= 0) {
@@ -223,10 +238,15 @@ final class Frame {
     }
     return slope == 0 || rise > MAX_RISE
         ? rows(words, frameStart)
-        : (int) Math.min(rows(words, frameStart), ((rise << Steps.SLOPE_BITS) + slope - 1) / slope);
+        : (int)
+            Math.min(
+                rows(words, frameStart), ((rise << PackedTable.SLOPE_BITS) + slope - 1) / slope);
   }
 
-  /** Counts the records in {@code [startOffset, endOffset)} in a {@link RecordTally}, which may be a histogram with time buckets. */
+  /**
+   * Counts the records in {@code [startOffset, endOffset)} in a {@link RecordTally}, which may be a
+   * histogram with time buckets.
+   */
   static void tally(
       long[] words, int frameStart, long startOffset, long endOffset, RecordTally tally) {
     int from = rowFrom(words, frameStart, startOffset);
@@ -249,7 +269,10 @@ final class Frame {
     }
   }
 
-  /** Counts a range of rows into the histogram's buckets. A row is decoded only if its band contains a bucket boundary. */
+  /**
+   * Counts a range of rows into the histogram's buckets. A row is decoded only if its band contains
+   * a bucket boundary.
+   */
   private static void tallyAlongBand(
       long[] words, int frameStart, int from, int to, RecordTally tally) {
     int row = from;
@@ -259,7 +282,7 @@ final class Frame {
       int firstUncertainRow =
           Math.min(to, Math.max(row, rowsBefore(words, frameStart, boundaryMs)));
       tally.add(earliestMs, firstUncertainRow - row);
-      row = Math.min(to, rowOnLine(words, frameStart, boundaryMs));
+      row = Math.min(to, firstRowWhereLineReaches(words, frameStart, boundaryMs));
       tallyRows(words, frameStart, firstUncertainRow, row, tally);
     }
   }

@@ -7,18 +7,25 @@ import java.util.Arrays;
 /**
  * Packs records, in offset order, into {@link RecordFrames}. Not thread-safe.
  *
- * <p>A run is a sequence of records with consecutive offsets and one timestamp. A frame is a bit-packed block of a few hundred rows, each of which stores one run. See {@link Frame} for the encoding.
+ * <p>A run is a sequence of records with consecutive offsets and one timestamp. A frame is a
+ * bit-packed block of a few hundred rows, each of which stores one run. See {@link Frame} for the
+ * encoding.
  */
 final class FramesWriter {
   /**
-   * The maximum number of runs per frame. It is half of the row limit, because {@link #expandRuns} may replace the runs with one row per record, which can almost double the number of rows.
+   * The maximum number of runs per frame. It is half of the row limit, because {@link #expandRuns}
+   * may replace the runs with one row per record, which can almost double the number of rows.
    */
-  private static final int FRAME_RUNS = (Frame.MAX_ROWS + 1) / 2;
+  private static final int MAX_RUNS_PER_FRAME = (Frame.MAX_ROWS + 1) / 2;
 
   private static final int COLUMNS = 3;
   private static final int INITIAL_WORDS = 64;
-  /** The largest start value of a fitted timestamp line for which {@link #band} is safe from overflow. */
-  private static final long MAX_BANDED_MS = 1L << 62;
+
+  /**
+   * The largest start value of a fitted timestamp line for which {@link #band} is safe from
+   * overflow.
+   */
+  private static final long MAX_LINE_START_MS = 1L << 62;
 
   private final long[] timestampMs;
   private final long[] offsets;
@@ -45,7 +52,7 @@ final class FramesWriter {
         && offsets[last] + lengths[last] == firstOffset) {
       lengths[last] += length;
     } else {
-      if (rows == FRAME_RUNS) {
+      if (rows == MAX_RUNS_PER_FRAME) {
         writeFrame();
       }
       timestampMs[rows] = recordMs;
@@ -73,20 +80,20 @@ final class FramesWriter {
     writeSummary();
     int msSlope = slopeOf(timestampMs);
     int offsetSlope = slopeOf(offsets);
-    long startMs = StepsWriter.subtractLine(timestampMs, rows, msSlope);
-    long startOffset = StepsWriter.subtractLine(offsets, rows, offsetSlope);
+    long startMs = PackedTableWriter.subtractLine(timestampMs, rows, msSlope);
+    long startOffset = PackedTableWriter.subtractLine(offsets, rows, offsetSlope);
     long[][] columns = {timestampMs, offsets, lengths};
     long header = (long) rows << Frame.ROWS_SHIFT | band(startMs) << Frame.BAND_SHIFT;
     header |= (subtractBaseLength() - 1) << Frame.BASE_LENGTH_SHIFT;
     for (int column = 0; column < COLUMNS; column++) {
-      header |= (long) StepsWriter.widthOf(columns[column], rows) << (column * Byte.SIZE);
+      header |= (long) PackedTableWriter.widthOf(columns[column], rows) << (column * Byte.SIZE);
     }
     int start = reserve(Frame.sizeInWords(header));
     words[start] = header;
     words[start + 1] = (long) offsetSlope << Integer.SIZE | msSlope;
     words[start + 2] = startMs;
     words[start + 3] = startOffset;
-    StepsWriter.writeDistances(columns, rows, header, words, start + Frame.HEADER_WORDS);
+    PackedTableWriter.writeDistances(columns, rows, header, words, start + Frame.HEADER_WORDS);
     rows = 0;
     records = 0;
   }
@@ -144,7 +151,7 @@ final class FramesWriter {
     for (int row = 0; row < half; row++) {
       rise += (double) (column[row + distance] - column[row]);
     }
-    double slope = half == 0 ? 0 : rise / half / distance * (1 << Steps.SLOPE_BITS);
+    double slope = half == 0 ? 0 : rise / half / distance * (1 << PackedTable.SLOPE_BITS);
     return slope > 0 && slope < Integer.MAX_VALUE ? (int) Math.round(slope) : 0;
   }
 
@@ -158,7 +165,9 @@ final class FramesWriter {
     for (int row = 0; row < rows; row++) {
       height = Math.max(height, timestampMs[row] < 0 ? Frame.NO_BAND : timestampMs[row]);
     }
-    return startMs < 0 || startMs > MAX_BANDED_MS ? Frame.NO_BAND : Math.min(height, Frame.NO_BAND);
+    return startMs < 0 || startMs > MAX_LINE_START_MS
+        ? Frame.NO_BAND
+        : Math.min(height, Frame.NO_BAND);
   }
 
   private int reserve(int extraWords) {

@@ -7,18 +7,20 @@ import org.jspecify.annotations.Nullable;
  * The ranges of unused offsets (holes) inside runs of records with equal timestamps. The time index
  * of a log with ordered timestamps stores only the first and last offset of each run, so it needs
  * this list to count records exactly. Holes result from compaction, transaction markers and aborted
- * records. The holes are stored in a packed table ({@link Steps}) with one row per hole. Each row holds the hole's exclusive end offset and the cumulative size of all holes up to that offset. Immutable.
+ * records. The holes are stored in a packed table ({@link PackedTable}) with one row per hole. Each
+ * row holds the hole's exclusive end offset and the cumulative size of all holes up to that offset.
+ * Immutable.
  */
 final class Holes {
   private static final int END = 0;
   private static final int TOTAL = 1;
   private static final int COLUMNS = 2;
 
-  static final Holes NONE = new Holes(new StepsWriter(COLUMNS).toSteps());
+  static final Holes NONE = new Holes(new PackedTableWriter(COLUMNS).build());
 
-  private final Steps rows;
+  private final PackedTable rows;
 
-  private Holes(Steps rows) {
+  private Holes(PackedTable rows) {
     this.rows = rows;
   }
 
@@ -26,7 +28,9 @@ final class Holes {
   long countBelow(long offset) {
     int row = rows.firstAtOrAfter(offset);
     long earlierHolesSize = totalBefore(row);
-    return row == rows.rowCount() ? earlierHolesSize : earlierHolesSize + Math.max(0, offset - start(row));
+    return row == rows.rowCount()
+        ? earlierHolesSize
+        : earlierHolesSize + Math.max(0, offset - start(row));
   }
 
   /** Returns the end of the hole that contains an offset, or else the offset itself. */
@@ -76,18 +80,18 @@ final class Holes {
   }
 
   static Holes readFrom(ByteBuffer in) {
-    Steps rows = Steps.readFrom(in);
+    PackedTable rows = PackedTable.readFrom(in);
     return rows.rowCount() == 0 ? NONE : new Holes(rows);
   }
 
   /** Collects holes in offset order. Not thread-safe. */
   static final class Writer {
-    private @Nullable StepsWriter rows;
+    private @Nullable PackedTableWriter rows;
     private long total;
 
     void add(long startOffset, long endOffset) {
       if (rows == null) {
-        rows = new StepsWriter(COLUMNS);
+        rows = new PackedTableWriter(COLUMNS);
       }
       total += endOffset - startOffset;
       rows.add(endOffset, total);
@@ -100,7 +104,7 @@ final class Holes {
     }
 
     Holes build() {
-      return rows == null ? NONE : new Holes(rows.toSteps());
+      return rows == null ? NONE : new Holes(rows.build());
     }
   }
 }

@@ -5,9 +5,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part of a log segment's time index. It covers a range of consecutive data records, in bit-packed form. Every part can serve timestamp lookups. A <em>complete</em> part stores the offset and timestamp of every record, so it can also count records, search time ranges and look up offsets.
+ * One part of a log segment's time index. It covers a range of consecutive data records, in
+ * bit-packed form. Every part can serve timestamp lookups. A <em>complete</em> part stores the
+ * offset and timestamp of every record, so it can also count records, search time ranges and look
+ * up offsets.
  *
- * <p>A part's <em>staircases</em> are two sorted lists of records: those whose timestamp is larger than all earlier ones, and those whose timestamp is smaller than all later ones. A timestamp lookup can only return one of these records; see {@link Timeline}. Implementations are immutable.
+ * <p>A part's <em>staircases</em> are two sorted lists of records: those whose timestamp is larger
+ * than all earlier ones, and those whose timestamp is smaller than all later ones. A timestamp
+ * lookup can only return one of these records; see {@link Timeline}. Implementations are immutable.
  */
 sealed interface Part permits Timeline, RecordFrames {
   PartSummary summary();
@@ -32,17 +37,22 @@ sealed interface Part permits Timeline, RecordFrames {
   /** Returns the staircases, and computes them if necessary. */
   Timeline toStaircases();
 
-  /** Returns the number of stored rows. The cost of merging this part with another is proportional to that number. */
+  /**
+   * Returns the number of stored rows. The cost of merging this part with another is proportional
+   * to that number.
+   */
   int rowCount();
 
   /**
-   * Returns the lowest offset from which this part still gives correct lookup results after the records below {@code startOffset} are deleted. {@code startOffset} must fall within this part. See {@link SegmentTimeline#firstExactOffset}.
+   * Returns the lowest offset from which this part still gives correct lookup results after the
+   * records below {@code startOffset} are deleted. {@code startOffset} must fall within this part.
+   * See {@link SegmentTimeline#firstExactOffset}.
    */
   long firstExactOffset(long startOffset);
 
   /**
-   * Returns a copy of this part without the records below an offset. The offset must be a result of {@link
-   * #firstExactOffset}.
+   * Returns a copy of this part without the records below an offset. The offset must be a result of
+   * {@link #firstExactOffset}.
    */
   Part from(long offset);
 
@@ -56,12 +66,13 @@ sealed interface Part permits Timeline, RecordFrames {
   void writeTo(ByteBuffer out);
 
   // The remaining methods require a complete part. The bounds of a time range are inclusive, and
-  // must not be negative. A search stores its result in "hit" and returns whether it found a record.
+  // must not be negative. A search stores its result in "hit" and returns whether it found a
+  // record.
 
   long recordCount();
 
   /** Counts the records that have a timestamp. */
-  long timedCount();
+  long timestampedCount();
 
   /**
    * Finds the first record at or above an offset. The offset must not exceed this part's last

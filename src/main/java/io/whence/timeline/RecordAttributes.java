@@ -21,7 +21,8 @@ final class RecordAttributes {
   private final int runCount;
 
   /**
-   * If there is exactly one run, this field and {@link #onlyType} cache its values, so that lookups need not read the arrays.
+   * If there is exactly one run, this field and {@link #onlyType} cache its values, so that lookups
+   * need not read the arrays.
    */
   private final int onlyLeaderEpoch;
 
@@ -99,8 +100,8 @@ final class RecordAttributes {
   }
 
   /**
-   * Returns whether all records in this instance and in {@code other} have the same timestamp type and leader
-   * epoch.
+   * Returns whether all records in this instance and in {@code other} have the same timestamp type
+   * and leader epoch.
    */
   boolean isUniformWith(RecordAttributes other) {
     return runCount == 1

@@ -8,10 +8,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the offset and timestamp of every record in a {@link Part} (a range of a segment's
  * records) whose timestamps are out of order. The records are packed in {@link Frame frames}, which
- * are bit-packed blocks of a few hundred rows. A row is a run of records with consecutive offsets and one timestamp. The frames are the leaves of a tree with 16 children per node, and each node has a summary of the timestamps and record counts below it. A query decodes only the frames that contain the start or end of the queried range, and an
- * outlier timestamp affects only its own frame. Immutable.
+ * are bit-packed blocks of a few hundred rows. A row is a run of records with consecutive offsets
+ * and one timestamp. The frames are the leaves of a tree with 16 children per node, and each node
+ * has a summary of the timestamps and record counts below it. A query decodes only the frames that
+ * contain the start or end of the queried range, and an outlier timestamp affects only its own
+ * frame. Immutable.
  *
- * <p>The <em>staircases</em> are the running maxima and minima of the timestamps; see {@link Timeline}. If the timestamps are far out of order, scanning a frame is slow, but the staircases are small. In that case the staircases are stored as well, and timestamp lookups use them instead of the frames.
+ * <p>The <em>staircases</em> are the running maxima and minima of the timestamps; see {@link
+ * Timeline}. If the timestamps are far out of order, scanning a frame is slow, but the staircases
+ * are small. In that case the staircases are stored as well, and timestamp lookups use them instead
+ * of the frames.
  *
  * <pre>
  * File layout:
@@ -48,8 +54,9 @@ final class RecordFrames implements Part {
   private final @Nullable Timeline staircases;
 
   /**
-   * Holds three sections: the summaries of all tree nodes, the start index of each frame, and the frames. The summaries are stored as one column per summary field, and each column lists the tree's levels from the top down. Using a single array avoids several cache misses per
-   * search.
+   * Holds three sections: the summaries of all tree nodes, the start index of each frame, and the
+   * frames. The summaries are stored as one column per summary field, and each column lists the
+   * tree's levels from the top down. Using a single array avoids several cache misses per search.
    */
   private final long[] words;
 
@@ -110,7 +117,12 @@ final class RecordFrames implements Part {
       count++;
     }
     if (count == 0 || frameStart != packed.limit()) {
-      throw new IllegalArgumentException("the sizes of the " + count + " frames do not match the buffer size of " + packed.limit() + " words");
+      throw new IllegalArgumentException(
+          "the sizes of the "
+              + count
+              + " frames do not match the buffer size of "
+              + packed.limit()
+              + " words");
     }
     return count;
   }
@@ -185,23 +197,23 @@ final class RecordFrames implements Part {
   }
 
   /**
-   * Loads the top of the tree and the start indexes of the first frames into the CPU cache. The return value
-   * only keeps the JIT compiler from removing the reads.
+   * Loads the top of the tree and the start indexes of the first frames into the CPU cache. The
+   * return value only keeps the JIT compiler from removing the reads.
    */
   long prefetchSummaries() {
     return words[0] + words[nodeCount] + words[SUMMARY_WORDS * nodeCount];
   }
 
   /** Returns the index in {@link #words} at which a frame starts. */
-  int position(int frame) {
+  int startOfFrame(int frame) {
     return (int) words[SUMMARY_WORDS * nodeCount + frame];
   }
 
   /**
-   * Returns the start index in {@link #words} of the first frame with a record at or after a time. Such a frame must
-   * exist.
+   * Returns the start index in {@link #words} of the first frame with a record at or after a time.
+   * Such a frame must exist.
    */
-  int firstPositionReaching(long timestampMs) {
+  int firstFrameStartAtOrAfter(long timestampMs) {
     int node = 0;
     int levelStart = 0;
     for (int level = topLevel; level >= 0; level--) {
@@ -211,15 +223,19 @@ final class RecordFrames implements Part {
       }
       levelStart += nodesOnLevel(level);
     }
-    return position(node);
+    return startOfFrame(node);
   }
 
-  /** Returns the first frame at or after {@code fromFrame} that overlaps a time range, or -1 if there is none. */
+  /**
+   * Returns the first frame at or after {@code fromFrame} that overlaps a time range, or -1 if
+   * there is none.
+   */
   private int firstFrame(int fromFrame, long fromMs, long lastMs) {
     return firstFrame(topLevel, 0, 0, fromFrame, fromMs, lastMs);
   }
 
-  private int firstFrame(int level, int levelStart, int parent, int from, long fromMs, long lastMs) {
+  private int firstFrame(
+      int level, int levelStart, int parent, int from, long fromMs, long lastMs) {
     int end = childrenEnd(level, parent);
     for (int i = Math.max(parent << FAN_OUT_LOG2, from >>> (level * FAN_OUT_LOG2)); i < end; i++) {
       if (overlaps(levelStart + i, fromMs, lastMs)) {
@@ -235,7 +251,10 @@ final class RecordFrames implements Part {
     return -1;
   }
 
-  /** Returns the last frame at or before {@code lastFrame} that overlaps a time range, or -1 if there is none. */
+  /**
+   * Returns the last frame at or before {@code lastFrame} that overlaps a time range, or -1 if
+   * there is none.
+   */
   int lastFrame(int lastFrame, long fromMs, long lastMs) {
     return lastFrame(topLevel, 0, 0, lastFrame, fromMs, lastMs);
   }
@@ -262,7 +281,7 @@ final class RecordFrames implements Part {
     int high = offset <= summary.firstOffset() ? 0 : frameCount - 1;
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
-      if (Frame.firstOffset(words, position(middle), 0) <= offset) {
+      if (Frame.firstOffset(words, startOfFrame(middle), 0) <= offset) {
         low = middle;
       } else {
         high = middle - 1;
@@ -296,10 +315,10 @@ final class RecordFrames implements Part {
   @Override
   public boolean firstFrom(long offset, TimelineHit hit) {
     int frame = frameOf(offset);
-    int row = Frame.rowFrom(words, position(frame), offset);
-    return row < Frame.rows(words, position(frame))
-        ? readFrom(position(frame), row, offset, hit)
-        : readFrom(position(frame + 1), 0, offset, hit);
+    int row = Frame.rowFrom(words, startOfFrame(frame), offset);
+    return row < Frame.rows(words, startOfFrame(frame))
+        ? readFrom(startOfFrame(frame), row, offset, hit)
+        : readFrom(startOfFrame(frame + 1), 0, offset, hit);
   }
 
   private boolean readFrom(int frameStart, int row, long offset, TimelineHit hit) {
@@ -313,7 +332,7 @@ final class RecordFrames implements Part {
   public boolean firstIn(long startOffset, long fromMs, long lastMs, TimelineHit hit) {
     int frame = firstFrame(frameOf(startOffset), fromMs, lastMs);
     while (frame >= 0) {
-      int frameStart = position(frame);
+      int frameStart = startOfFrame(frame);
       int row =
           Frame.firstIn(
               words, frameStart, Frame.rowFrom(words, frameStart, startOffset), fromMs, lastMs);
@@ -329,7 +348,7 @@ final class RecordFrames implements Part {
   public boolean lastIn(long fromMs, long lastMs, TimelineHit hit) {
     int frame = lastFrame(frameCount - 1, fromMs, lastMs);
     while (frame >= 0) {
-      int frameStart = position(frame);
+      int frameStart = startOfFrame(frame);
       int row =
           Frame.lastIn(
               words, frameStart, Frame.rowsUpTo(words, frameStart, lastMs), fromMs, lastMs);
@@ -361,12 +380,12 @@ final class RecordFrames implements Part {
     int to = frameCount;
     if (startOffset > summary.firstOffset()) {
       from = frameOf(startOffset);
-      Frame.tally(words, position(from++), startOffset, endOffset, tally);
+      Frame.tally(words, startOfFrame(from++), startOffset, endOffset, tally);
     }
     if (endOffset <= summary.lastOffset()) {
       to = frameOf(endOffset);
       if (to >= from) {
-        Frame.tally(words, position(to), startOffset, endOffset, tally);
+        Frame.tally(words, startOfFrame(to), startOffset, endOffset, tally);
       }
     }
     if (from < to) {
@@ -374,8 +393,11 @@ final class RecordFrames implements Part {
     }
   }
 
-  /** Counts the records of the frames in {@code [from, to)} that are descendants of a parent node. */
-  private void tallyFrames(int level, int levelStart, int parent, int from, int to, RecordTally tally) {
+  /**
+   * Counts the records of the frames in {@code [from, to)} that are descendants of a parent node.
+   */
+  private void tallyFrames(
+      int level, int levelStart, int parent, int from, int to, RecordTally tally) {
     int shift = level * FAN_OUT_LOG2;
     int end = Math.min(childrenEnd(level, parent), ((to - 1) >>> shift) + 1);
     for (int i = Math.max(parent << FAN_OUT_LOG2, from >>> shift); i < end; i++) {
@@ -388,7 +410,7 @@ final class RecordFrames implements Part {
         continue;
       }
       if (level == 0) {
-        Frame.tally(words, position(i), 0, Long.MAX_VALUE, tally);
+        Frame.tally(words, startOfFrame(i), 0, Long.MAX_VALUE, tally);
       } else {
         tallyFrames(level - 1, levelStart + nodesOnLevel(level), i, from, to, tally);
       }
@@ -425,7 +447,7 @@ final class RecordFrames implements Part {
   }
 
   @Override
-  public long timedCount() {
+  public long timestampedCount() {
     return timestampedCountOf(combine(COUNTS, 0, nodesOnLevel(topLevel)));
   }
 
@@ -439,7 +461,10 @@ final class RecordFrames implements Part {
     return rowCount;
   }
 
-  /** Returns a copy that also stores the staircases if they are small enough (see {@link #SPARSE_RATIO}), or else this instance. */
+  /**
+   * Returns a copy that also stores the staircases if they are small enough (see {@link
+   * #SPARSE_RATIO}), or else this instance.
+   */
   RecordFrames withSparseStaircases() {
     Timeline sparse = StaircaseExtractor.extract(this, rowCount / SPARSE_RATIO);
     return sparse == null ? this : new RecordFrames(this, sparse);
@@ -478,7 +503,7 @@ final class RecordFrames implements Part {
 
   private void copyTo(FramesWriter writer, long startOffset) {
     for (int frame = frameOf(startOffset); frame < frameCount; frame++) {
-      int frameStart = position(frame);
+      int frameStart = startOfFrame(frame);
       for (int row = Frame.rowFrom(words, frameStart, startOffset);
           row < Frame.rows(words, frameStart);
           row++) {
@@ -512,7 +537,7 @@ final class RecordFrames implements Part {
   }
 
   private int writtenWords() {
-    return words.length - position(0) + SUMMARY_WORDS * frameCount;
+    return words.length - startOfFrame(0) + SUMMARY_WORDS * frameCount;
   }
 
   @Override
@@ -535,7 +560,7 @@ final class RecordFrames implements Part {
       for (int field = 0; field < SUMMARY_WORDS; field++) {
         packed.put(words[field * nodeCount + nodeCount - frameCount + frame]);
       }
-      packed.put(words, position(frame), Frame.sizeInWords(words[position(frame)]));
+      packed.put(words, startOfFrame(frame), Frame.sizeInWords(words[startOfFrame(frame)]));
     }
     out.position(out.position() + writtenWords() * Long.BYTES);
     out.put((byte) (staircases == null ? 0 : 1));
@@ -548,7 +573,7 @@ final class RecordFrames implements Part {
     PartSummary summary = PartSummary.readFrom(in);
     RecordAttributes attributes = RecordAttributes.readFrom(in);
     int staircaseBytes = in.getInt();
-    RecordFrames frames = new RecordFrames(summary, attributes, Steps.readWords(in));
+    RecordFrames frames = new RecordFrames(summary, attributes, PackedTable.readWords(in));
     frames.staircaseBytes = Math.max(0, staircaseBytes);
     return in.get() == 0 ? frames : new RecordFrames(frames, Timeline.readFrom(in));
   }

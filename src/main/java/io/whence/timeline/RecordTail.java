@@ -4,8 +4,10 @@ import io.whence.timeline.Timeline.PartSummary;
 import java.util.Arrays;
 
 /**
- * The offsets and timestamps of the newest records in an active segment. They are kept in plain arrays until there are enough records to compress into a {@link Part} of the segment's time index. Only the first {@code count} elements belong to this instance; a newer instance may share the arrays and use more elements.
- * Searches return an index into the arrays. Immutable.
+ * The offsets and timestamps of the newest records in an active segment. They are kept in plain
+ * arrays until there are enough records to compress into a {@link Part} of the segment's time
+ * index. Only the first {@code count} elements belong to this instance; a newer instance may share
+ * the arrays and use more elements. Searches return an index into the arrays. Immutable.
  *
  * @param timestampMs the timestamp of each record; negative for a record without a timestamp
  * @param attributes the timestamp types and leader epochs, which may also cover earlier records
@@ -29,7 +31,7 @@ record RecordTail(
    */
   int firstAtOrAfter(long ms) {
     if (ordered) {
-      return rank(timestampMs, ms);
+      return countLessThan(timestampMs, ms);
     }
     int record = 0;
     while (record < count && timestampMs[record] < ms) {
@@ -44,7 +46,7 @@ record RecordTail(
       return -1;
     }
     if (ordered && ms < Long.MAX_VALUE) {
-      return rank(timestampMs, ms + 1) - 1;
+      return countLessThan(timestampMs, ms + 1) - 1;
     }
     int record = count - 1;
     while (record >= 0 && (timestampMs[record] > ms || timestampMs[record] < 0)) {
@@ -57,9 +59,9 @@ record RecordTail(
    * Returns the index of the first record with the largest timestamp, or -1 if no record has a
    * timestamp.
    */
-  int firstOfLargest() {
+  int firstWithLargestTimestamp() {
     if (ordered && count > 0) {
-      return rank(timestampMs, timestampMs[count - 1]);
+      return countLessThan(timestampMs, timestampMs[count - 1]);
     }
     long maxMs = -1;
     int largest = -1;
@@ -76,7 +78,7 @@ record RecordTail(
    * Returns the index of the first record at or above an offset, or {@code count} if there is none.
    */
   int firstFrom(long offset) {
-    return rank(offsets, offset);
+    return countLessThan(offsets, offset);
   }
 
   /**
@@ -135,7 +137,7 @@ record RecordTail(
   }
 
   /** Returns how many of the first {@code count} elements are less than a value. */
-  private int rank(long[] sorted, long value) {
+  private int countLessThan(long[] sorted, long value) {
     if (count == 0 || sorted[0] >= value) {
       return 0;
     }

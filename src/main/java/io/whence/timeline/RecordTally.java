@@ -1,8 +1,8 @@
 package io.whence.timeline;
 
 /**
- * Counts records, and either builds a histogram of their timestamps in fixed-width buckets or tracks their smallest and largest timestamp.
- * Not thread-safe.
+ * Counts records, and either builds a histogram of their timestamps in fixed-width buckets or
+ * tracks their smallest and largest timestamp. Not thread-safe.
  */
 public final class RecordTally {
   private static final long[] NO_BUCKETS = {};
@@ -14,7 +14,7 @@ public final class RecordTally {
   private final long[] counts;
 
   private long recordCount;
-  private long timedCount;
+  private long timestampedCount;
   private long minMs = Long.MAX_VALUE;
   private long maxMs = -1;
 
@@ -40,8 +40,8 @@ public final class RecordTally {
   }
 
   /** Counts the records that have a timestamp. */
-  public long timedCount() {
-    return timedCount;
+  public long timestampedCount() {
+    return timestampedCount;
   }
 
   /**
@@ -54,20 +54,23 @@ public final class RecordTally {
 
   /**
    * Returns the largest timestamp, or -1 if there is none. The result is undefined for a tally with
-   * buckets. The result can be too high when only part of a time index was bucketStartIndex, because the index's largest timestamp may belong to a record after the counted offset range.
+   * buckets. The result can be too high when only part of a time index was bucketStartIndex,
+   * because the index's largest timestamp may belong to a record after the counted offset range.
    */
   public long maxMs() {
     return maxMs;
   }
 
   /**
-   * Adds a group of records, given only their counts and timestamp range. Adds nothing if that range spans a bucket boundary; the caller must then add the records in smaller groups.
+   * Adds a group of records, given only their counts and timestamp range. Adds nothing if that
+   * range spans a bucket boundary; the caller must then add the records in smaller groups.
    *
-   * @param groupTimestampedCount the number of records with a timestamp; if it is 0, both time bounds
-   *     are ignored
+   * @param groupTimestampedCount the number of records with a timestamp; if it is 0, both time
+   *     bounds are ignored
    * @return whether the group was added
    */
-  public boolean addSummary(long records, long groupTimestampedCount, long groupMinMs, long groupMaxMs) {
+  public boolean addSummary(
+      long records, long groupTimestampedCount, long groupMinMs, long groupMaxMs) {
     if (groupTimestampedCount > 0 && groupMaxMs >= fromMs && groupMinMs < toMs) {
       if (groupMaxMs >= boundaryAfter(groupMinMs)) {
         return false;
@@ -76,20 +79,23 @@ public final class RecordTally {
     }
     recordCount += records;
     if (groupTimestampedCount > 0) {
-      timedCount += groupTimestampedCount;
+      timestampedCount += groupTimestampedCount;
       minMs = Math.min(minMs, groupMinMs);
       maxMs = Math.max(maxMs, groupMaxMs);
     }
     return true;
   }
 
-  /** Adds a number of records that have the same timestamp. A negative value means that the records have no timestamp. */
+  /**
+   * Adds a number of records that have the same timestamp. A negative value means that the records
+   * have no timestamp.
+   */
   public void add(long timestampMs, long records) {
     recordCount += records;
     if (timestampMs < 0) {
       return;
     }
-    timedCount += records;
+    timestampedCount += records;
     if (!hasBuckets()) {
       minMs = Math.min(minMs, timestampMs);
       maxMs = Math.max(maxMs, timestampMs);
@@ -105,7 +111,7 @@ public final class RecordTally {
       return;
     }
     recordCount += end - start;
-    timedCount += end - start;
+    timestampedCount += end - start;
     if (!hasBuckets()) {
       minMs = Math.min(minMs, records.firstMsFrom(startOffset));
       maxMs = Math.max(maxMs, records.maxMs());
@@ -140,7 +146,8 @@ public final class RecordTally {
   }
 
   /**
-   * Returns the bucket of a timestamp. To avoid a division per record, this method multiplies by the reciprocal of the bucket width. It then corrects any off-by-one error caused by rounding.
+   * Returns the bucket of a timestamp. To avoid a division per record, this method multiplies by
+   * the reciprocal of the bucket width. It then corrects any off-by-one error caused by rounding.
    */
   private int bucketOf(long timestampMs) {
     long elapsedMs = timestampMs - fromMs;

@@ -3,23 +3,28 @@ package io.whence.timeline;
 import io.whence.timeline.Timeline.Columns;
 
 /**
- * Builds a time index for records whose timestamps never decrease. The index has one row per run, which is a sequence of records that share a timestamp. Unused offsets inside a run, such as those removed by compaction, are called holes and are stored separately. Not thread-safe.
+ * Builds a time index for records whose timestamps never decrease. The index has one row per run,
+ * which is a sequence of records that share a timestamp. Unused offsets inside a run, such as those
+ * removed by compaction, are called holes and are stored separately. Not thread-safe.
  */
 final class RunsWriter {
-  private final StepsWriter steps = new StepsWriter(Columns.RUNS);
+  private final PackedTableWriter runTable = new PackedTableWriter(Columns.RUNS);
   private final Holes.Writer holes = new Holes.Writer();
   private boolean holesKnown = true;
-  private long runMs = -1;
+  private long runTimestampMs = -1;
   private long firstOffset;
   private long lastOffset;
 
-  /** Adds the records at offsets {@code first} to {@code last}, which all have the given timestamp. The timestamp must not be smaller than that of the records added before. */
+  /**
+   * Adds the records at offsets {@code first} to {@code last}, which all have the given timestamp.
+   * The timestamp must not be smaller than that of the records added before.
+   */
   void add(long timestampMs, long first, long last) {
-    if (timestampMs != runMs) {
-      if (runMs >= 0) {
-        steps.add(runMs, firstOffset, first - 1 - lastOffset);
+    if (timestampMs != runTimestampMs) {
+      if (runTimestampMs >= 0) {
+        runTable.add(runTimestampMs, firstOffset, first - 1 - lastOffset);
       }
-      runMs = timestampMs;
+      runTimestampMs = timestampMs;
       firstOffset = first;
     } else if (first > lastOffset + 1) {
       holes.add(lastOffset + 1, first);
@@ -41,10 +46,10 @@ final class RunsWriter {
   }
 
   Timeline toTimeline(Timeline.PartSummary summary, RecordAttributes attributes) {
-    if (runMs >= 0) {
-      steps.add(runMs, firstOffset, 0);
+    if (runTimestampMs >= 0) {
+      runTable.add(runTimestampMs, firstOffset, 0);
     }
     return new Timeline(
-        summary, steps.toSteps(), null, holesKnown ? holes.build() : null, attributes);
+        summary, runTable.build(), null, holesKnown ? holes.build() : null, attributes);
   }
 }

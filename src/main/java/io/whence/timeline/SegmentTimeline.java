@@ -14,9 +14,14 @@ import org.jspecify.annotations.Nullable;
  * The exact in-memory time index of a segment's data records. Its results equal those of a full
  * scan, and a search takes no lock, reads no file and allocates nothing.
  *
- * <p>The timeline of an active segment consists of several {@link Part parts} and a tail. A part is the bit-packed index of a range of consecutive records, and the tail holds the newest records in plain arrays. The timeline of a closed segment has a single part.
+ * <p>The timeline of an active segment consists of several {@link Part parts} and a tail. A part is
+ * the bit-packed index of a range of consecutive records, and the tail holds the newest records in
+ * plain arrays. The timeline of a closed segment has a single part.
  *
- * <p>A part is searched in one of two forms. Its <em>staircases</em> (see {@link Timeline}) list only the records that a timestamp lookup can return: the ascending staircase holds the running timestamp maxima, and the descending staircase holds the running minima. Its {@link RecordFrames frames} are small bit-packed blocks that list every record. Instances are immutable.
+ * <p>A part is searched in one of two forms. Its <em>staircases</em> (see {@link Timeline}) list
+ * only the records that a timestamp lookup can return: the ascending staircase holds the running
+ * timestamp maxima, and the descending staircase holds the running minima. Its {@link RecordFrames
+ * frames} are small bit-packed blocks that list every record. Instances are immutable.
  */
 public final class SegmentTimeline {
   /** An empty timeline. */
@@ -28,13 +33,13 @@ public final class SegmentTimeline {
    * The maximum number of frames that a time window query may decode and still count as cheap.
    * Decoding them takes about as long as a few lookups.
    */
-  private static final int CHEAP_FRAMES = 32;
+  private static final int MAX_FRAMES_IN_CHEAP_QUERY = 32;
 
   private static final int FIRST_OFFSET = 0;
   private static final int LAST_OFFSET = 1;
-  private static final int RECORDS = 2;
-  private static final int TIMED = 3;
-  private static final int EXTENT_FIELDS = 4;
+  private static final int RECORD_COUNT = 2;
+  private static final int TIMESTAMPED_COUNT = 3;
+  private static final int STATS_PER_PART = 4;
 
   private final Part[] parts;
   private final RecordTail tail;
@@ -45,30 +50,34 @@ public final class SegmentTimeline {
   private final long[] maxMs;
 
   /** Each part's ascending staircase, or null for a part that is searched through its frames. */
-  private final @Nullable Steps[] ascending;
+  private final @Nullable PackedTable[] ascending;
 
   /**
-   * The timestamp type and leader epoch that all packed records share. The type is null if either value differs between records.
+   * The timestamp type and leader epoch that all packed records share. The type is null if either
+   * value differs between records.
    */
   private final @Nullable TimestampType commonType;
 
   private final int commonEpoch;
 
-  /** The first offset, last offset, record count and timestamped record count of each part. Null unless the timeline is {@linkplain #isComplete complete}. */
-  private final long @Nullable [] extents;
+  /**
+   * The first offset, last offset, record count and timestamped record count of each part. Null
+   * unless the timeline is {@linkplain #isComplete complete}.
+   */
+  private final long @Nullable [] partStats;
 
   /** Whether the timestamps within each part are in order. */
   private final boolean ordered;
 
   private final int frameCount;
-  private final long tailFromMs;
+  private final long tailMinMs;
 
   SegmentTimeline(List<Part> parts, RecordTail tail) {
     this.parts = parts.stream().filter(part -> !part.isEmpty()).toArray(Part[]::new);
     this.tail = tail;
     this.minMs = new long[this.parts.length];
     this.maxMs = new long[this.parts.length];
-    this.ascending = new Steps[this.parts.length];
+    this.ascending = new PackedTable[this.parts.length];
     int frames = 0;
     for (int i = 0; i < this.parts.length; i++) {
       minMs[i] = this.parts[i].minMs();
@@ -84,10 +93,10 @@ public final class SegmentTimeline {
             && Arrays.stream(this.parts).allMatch(part -> part.attributes().isUniformWith(first));
     this.commonType = uniform ? first.timestampType(0) : null;
     this.commonEpoch = uniform ? first.leaderEpoch(0) : -1;
-    this.extents = extentsOf(this.parts);
+    this.partStats = collectPartStats(this.parts);
     this.ordered = Arrays.stream(this.parts).allMatch(part -> part.summary().ordered());
     this.frameCount = frames;
-    this.tailFromMs = tail.minMs();
+    this.tailMinMs = tail.minMs();
   }
 
   private SegmentTimeline(SegmentTimeline previous, RecordTail tail) {
@@ -98,28 +107,28 @@ public final class SegmentTimeline {
     this.ascending = previous.ascending;
     this.commonType = previous.commonType;
     this.commonEpoch = previous.commonEpoch;
-    this.extents = previous.extents;
+    this.partStats = previous.partStats;
     this.ordered = previous.ordered;
     this.frameCount = previous.frameCount;
-    this.tailFromMs = tail.minMs();
+    this.tailMinMs = tail.minMs();
   }
 
-  private static long @Nullable [] extentsOf(Part[] parts) {
-    long[] stats = new long[parts.length * EXTENT_FIELDS];
+  private static long @Nullable [] collectPartStats(Part[] parts) {
+    long[] stats = new long[parts.length * STATS_PER_PART];
     for (int i = 0; i < parts.length; i++) {
       if (!parts[i].isComplete()) {
         return null;
       }
-      stats[i * EXTENT_FIELDS + FIRST_OFFSET] = parts[i].summary().firstOffset();
-      stats[i * EXTENT_FIELDS + LAST_OFFSET] = parts[i].summary().lastOffset();
-      stats[i * EXTENT_FIELDS + RECORDS] = parts[i].recordCount();
-      stats[i * EXTENT_FIELDS + TIMED] = parts[i].timedCount();
+      stats[i * STATS_PER_PART + FIRST_OFFSET] = parts[i].summary().firstOffset();
+      stats[i * STATS_PER_PART + LAST_OFFSET] = parts[i].summary().lastOffset();
+      stats[i * STATS_PER_PART + RECORD_COUNT] = parts[i].recordCount();
+      stats[i * STATS_PER_PART + TIMESTAMPED_COUNT] = parts[i].timestampedCount();
     }
     return stats;
   }
 
-  private long extent(int part, int field) {
-    return Objects.requireNonNull(extents, "incomplete timeline")[part * EXTENT_FIELDS + field];
+  private long partStat(int part, int field) {
+    return Objects.requireNonNull(partStats, "incomplete timeline")[part * STATS_PER_PART + field];
   }
 
   SegmentTimeline withTail(RecordTail newTail) {
@@ -144,21 +153,25 @@ public final class SegmentTimeline {
    * {@link #forLookups}, or if it was read from an index file that an earlier Whence release wrote.
    */
   public boolean isComplete() {
-    return extents != null;
+    return partStats != null;
   }
 
-  /** Adds the records in {@code [startOffset, endOffset)} to the counts and timestamp statistics in {@code tally}. */
+  /**
+   * Adds the records in {@code [startOffset, endOffset)} to the counts and timestamp statistics in
+   * {@code tally}.
+   */
   public void tally(long startOffset, long endOffset, RecordTally tally) {
     for (int i = 0; i < parts.length; i++) {
-      long first = extent(i, FIRST_OFFSET);
-      long last = extent(i, LAST_OFFSET);
+      long first = partStat(i, FIRST_OFFSET);
+      long last = partStat(i, LAST_OFFSET);
       if (first >= endOffset) {
         return;
       }
       boolean summarized =
           first >= startOffset
               && last < endOffset
-              && tally.addSummary(extent(i, RECORDS), extent(i, TIMED), minMs[i], maxMs[i]);
+              && tally.addSummary(
+                  partStat(i, RECORD_COUNT), partStat(i, TIMESTAMPED_COUNT), minMs[i], maxMs[i]);
       if (!summarized && last >= startOffset) {
         parts[i].tally(startOffset, endOffset, tally);
       }
@@ -169,30 +182,36 @@ public final class SegmentTimeline {
   /** Finds the first record at or above an offset. */
   public boolean firstFrom(long offset, TimelineHit hit) {
     for (int i = 0; i < parts.length; i++) {
-      if (extent(i, LAST_OFFSET) >= offset) {
+      if (partStat(i, LAST_OFFSET) >= offset) {
         return parts[i].firstFrom(offset, hit);
       }
     }
-    return setTail(tail.firstFrom(offset), hit);
+    return readTailRecord(tail.firstFrom(offset), hit);
   }
 
-  /** Finds the first record at or above {@code startOffset} whose timestamp is in {@code [fromMs, toMs)}. The bounds must not be negative. */
+  /**
+   * Finds the first record at or above {@code startOffset} whose timestamp is in {@code [fromMs,
+   * toMs)}. The bounds must not be negative.
+   */
   public boolean firstIn(long startOffset, long fromMs, long toMs, TimelineHit hit) {
     for (int i = 0; i < parts.length; i++) {
       if (overlaps(i, fromMs, toMs)
-          && extent(i, LAST_OFFSET) >= startOffset
+          && partStat(i, LAST_OFFSET) >= startOffset
           && parts[i].firstIn(startOffset, fromMs, toMs - 1, hit)) {
         return true;
       }
     }
-    return setTail(tail.firstIn(startOffset, fromMs, toMs - 1), hit);
+    return readTailRecord(tail.firstIn(startOffset, fromMs, toMs - 1), hit);
   }
 
-  /** Finds the last record whose timestamp is in {@code [fromMs, toMs)}. The bounds must not be negative. */
+  /**
+   * Finds the last record whose timestamp is in {@code [fromMs, toMs)}. The bounds must not be
+   * negative.
+   */
   public boolean lastIn(long fromMs, long toMs, TimelineHit hit) {
-    int record = toMs > tailFromMs ? tail.lastIn(fromMs, toMs - 1) : -1;
+    int record = toMs > tailMinMs ? tail.lastIn(fromMs, toMs - 1) : -1;
     if (record >= 0) {
-      return setTail(record, hit);
+      return readTailRecord(record, hit);
     }
     for (int i = parts.length - 1; i >= 0; i--) {
       if (overlaps(i, fromMs, toMs) && parts[i].lastIn(fromMs, toMs - 1, hit)) {
@@ -207,11 +226,13 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Returns whether a query for a time window needs to decode only a few frames. If timestamps are far out of order, a query may have to decode every frame, which is too slow for an event loop thread. The bounds must not be negative.
+   * Returns whether a query for a time window needs to decode only a few frames. If timestamps are
+   * far out of order, a query may have to decode every frame, which is too slow for an event loop
+   * thread. The bounds must not be negative.
    */
   public boolean isCheapWindow(long fromMs, long toMs) {
-    int remaining = CHEAP_FRAMES + 1;
-    for (int i = 0; i < parts.length && frameCount > CHEAP_FRAMES; i++) {
+    int remaining = MAX_FRAMES_IN_CHEAP_QUERY + 1;
+    for (int i = 0; i < parts.length && frameCount > MAX_FRAMES_IN_CHEAP_QUERY; i++) {
       if (overlaps(i, fromMs, toMs) && parts[i] instanceof RecordFrames frames) {
         remaining -= frames.countFramesSpanning(fromMs, remaining);
         remaining -= frames.countFramesSpanning(toMs, remaining);
@@ -220,7 +241,10 @@ public final class SegmentTimeline {
     return isComplete() && remaining > 0;
   }
 
-  /** Returns the smallest timeline that gives the same results for timestamp lookups. The returned timeline may no longer describe every record. */
+  /**
+   * Returns the smallest timeline that gives the same results for timestamp lookups. The returned
+   * timeline may no longer describe every record.
+   */
   public SegmentTimeline forLookups() {
     if (lookupSizeInBytes() == sizeInBytes()) {
       return this;
@@ -230,7 +254,10 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Makes a timeline {@linkplain #isComplete complete} by assuming that it has no holes (unused offsets between records with equal timestamps). This is needed for older index files, which do not list the holes. The returned timeline overcounts the records if and only if the assumption is false.
+   * Makes a timeline {@linkplain #isComplete complete} by assuming that it has no holes (unused
+   * offsets between records with equal timestamps). This is needed for older index files, which do
+   * not list the holes. The returned timeline overcounts the records if and only if the assumption
+   * is false.
    */
   public SegmentTimeline assumingNoHoles() {
     return withParts(
@@ -245,7 +272,7 @@ public final class SegmentTimeline {
   }
 
   /** Returns the part that holds the first record at or after a time, or -1 if no part does. */
-  int firstPartReaching(long timestampMs) {
+  int firstPartWithRecordAtOrAfter(long timestampMs) {
     for (int i = 0; i < maxMs.length; i++) {
       if (maxMs[i] >= timestampMs) {
         return i;
@@ -254,10 +281,13 @@ public final class SegmentTimeline {
     return -1;
   }
 
-  /** Returns the part that holds the last record at or before a time, or -1 if that record is in the tail or does not exist. */
-  int lastPartReaching(long timestampMs) {
+  /**
+   * Returns the part that holds the last record at or before a time, or -1 if that record is in the
+   * tail or does not exist.
+   */
+  int lastPartWithRecordAtOrBefore(long timestampMs) {
     int i =
-        timestampMs >= tailFromMs && tail.lastAtOrBefore(timestampMs) >= 0 ? -1 : minMs.length - 1;
+        timestampMs >= tailMinMs && tail.lastAtOrBefore(timestampMs) >= 0 ? -1 : minMs.length - 1;
     while (i >= 0 && minMs[i] > timestampMs) {
       i--;
     }
@@ -268,11 +298,11 @@ public final class SegmentTimeline {
    * Returns a part's ascending staircase, or null if the part is searched through its {@link
    * #frames}.
    */
-  @Nullable Steps ascending(int part) {
+  @Nullable PackedTable ascending(int part) {
     return ascending[part];
   }
 
-  @Nullable Steps descending(int part) {
+  @Nullable PackedTable descending(int part) {
     return ordered || ascending[part] == null ? ascending[part] : staircases(part).descending();
   }
 
@@ -285,16 +315,18 @@ public final class SegmentTimeline {
   }
 
   /** Reads a row of a part's ascending staircase. */
-  boolean readAscending(int part, Steps staircase, int row, TimelineHit hit) {
+  boolean readAscending(int part, PackedTable staircase, int row, TimelineHit hit) {
     staircase.read(row, hit);
     return setAttributes(part, hit);
   }
 
-  boolean readDescending(int part, Steps staircase, int row, TimelineHit hit) {
+  boolean readDescending(int part, PackedTable staircase, int row, TimelineHit hit) {
     boolean hasNextRun = ordered && row + 1 < staircase.rowCount();
     hit.set(
-        hasNextRun ? Timeline.lastOffsetOfRun(staircase, row) : staircases(part).descendingOffset(row),
-        staircase.value(row, Steps.TIMESTAMP));
+        hasNextRun
+            ? Timeline.lastOffsetOfRun(staircase, row)
+            : staircases(part).descendingOffset(row),
+        staircase.value(row, PackedTable.TIMESTAMP));
     return setAttributes(part, hit);
   }
 
@@ -306,29 +338,29 @@ public final class SegmentTimeline {
 
   /** Finds the first record at or after a timestamp, which must not be negative. */
   public boolean firstAtOrAfter(long timestampMs, TimelineHit hit) {
-    int part = firstPartReaching(timestampMs);
+    int part = firstPartWithRecordAtOrAfter(timestampMs);
     return part < 0 ? firstInTail(timestampMs, hit) : firstInPart(part, timestampMs, hit);
   }
 
   private boolean firstInPart(int part, long timestampMs, TimelineHit hit) {
-    Steps staircase = ascending[part];
+    PackedTable staircase = ascending[part];
     if (staircase != null) {
       return readAscending(part, staircase, staircase.firstAtOrAfter(timestampMs), hit);
     }
     RecordFrames frames = frames(part);
-    int frameStart = frames.firstPositionReaching(timestampMs);
+    int frameStart = frames.firstFrameStartAtOrAfter(timestampMs);
     frames.readFirstAtOrAfter(
         frameStart, Frame.rowsBefore(frames.words(), frameStart, timestampMs), timestampMs, hit);
     return setAttributes(part, hit);
   }
 
   boolean firstInTail(long timestampMs, TimelineHit hit) {
-    return setTail(tail.firstAtOrAfter(timestampMs), hit);
+    return readTailRecord(tail.firstAtOrAfter(timestampMs), hit);
   }
 
   boolean lastInTail(long timestampMs, TimelineHit hit) {
     int record = tail.lastAtOrBefore(timestampMs);
-    return record < 0 ? hit.clear() : setTail(record, hit);
+    return record < 0 ? hit.clear() : readTailRecord(record, hit);
   }
 
   /**
@@ -340,8 +372,8 @@ public final class SegmentTimeline {
     next.clear();
     int record = tail.lastAtOrBefore(timestampMs);
     if (record >= 0) {
-      setTail(record + 1, next);
-      return setTail(record, hit);
+      readTailRecord(record + 1, next);
+      return readTailRecord(record, hit);
     }
     for (int i = parts.length - 1; i >= 0; i--) {
       if (minMs[i] <= timestampMs && maxMs[i] >= 0) {
@@ -369,20 +401,20 @@ public final class SegmentTimeline {
       }
     }
     if (i + 1 < parts.length) {
-      setFirst(parts[i + 1], next);
+      readFirstRecord(parts[i + 1], next);
     } else {
-      setTail(0, next);
+      readTailRecord(0, next);
     }
   }
 
   /** Finds the first record, whether or not it has a timestamp. */
   public boolean first(TimelineHit hit) {
-    return parts.length > 0 ? setFirst(parts[0], hit) : setTail(0, hit);
+    return parts.length > 0 ? readFirstRecord(parts[0], hit) : readTailRecord(0, hit);
   }
 
   /** Finds the first record that has the largest timestamp. */
-  public boolean firstOfLargest(TimelineHit hit) {
-    int record = tail.firstOfLargest();
+  public boolean firstWithMaxTimestamp(TimelineHit hit) {
+    int record = tail.firstWithLargestTimestamp();
     long largestMs = record < 0 ? -1 : tail.timestampMs()[record];
     int best = -1;
     for (int i = parts.length - 1; i >= 0; i--) {
@@ -393,14 +425,14 @@ public final class SegmentTimeline {
     }
     return best >= 0
         ? firstInPart(best, largestMs, hit)
-        : record >= 0 ? setTail(record, hit) : hit.clear();
+        : record >= 0 ? readTailRecord(record, hit) : hit.clear();
   }
 
-  private static boolean setFirst(Part part, TimelineHit hit) {
+  private static boolean readFirstRecord(Part part, TimelineHit hit) {
     return hit.set(part.summary().firstOffset(), part.summary().firstMs(), part.attributes());
   }
 
-  private boolean setTail(int record, TimelineHit hit) {
+  private boolean readTailRecord(int record, TimelineHit hit) {
     return record < tail.count()
         ? hit.set(tail.offsets()[record], tail.timestampMs()[record], tail.attributes())
         : hit.clear();
@@ -408,7 +440,7 @@ public final class SegmentTimeline {
 
   /** Returns the largest timestamp; negative when no record has one. */
   public long maxMs() {
-    int record = tail.firstOfLargest();
+    int record = tail.firstWithLargestTimestamp();
     long largest = record < 0 ? -1 : tail.timestampMs()[record];
     for (long partMs : maxMs) {
       largest = Math.max(largest, partMs);
@@ -427,7 +459,8 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Returns the lowest offset from which this timeline still gives correct lookup results after the log start offset advances to {@code startOffset}. The result is at least {@code startOffset}.
+   * Returns the lowest offset from which this timeline still gives correct lookup results after the
+   * log start offset advances to {@code startOffset}. The result is at least {@code startOffset}.
    *
    * <p>A staircase omits records whose timestamps do not exceed an earlier one. If that earlier
    * record is deleted, the omitted records can become lookup results. The caller must therefore
@@ -448,11 +481,14 @@ public final class SegmentTimeline {
    * Trims the timeline to a new log start.
    *
    * @param exactFromOffset the result of {@link #firstExactOffset} for {@code startOffset}
-   * @param rereadRecords a timeline built by rereading the records in {@code [startOffset, exactFromOffset)}
+   * @param rereadRecords a timeline built by rereading the records in {@code [startOffset,
+   *     exactFromOffset)}
    */
-  public SegmentTimeline startingAt(long startOffset, long exactFromOffset, SegmentTimeline rereadRecords) {
+  public SegmentTimeline startingAt(
+      long startOffset, long exactFromOffset, SegmentTimeline rereadRecords) {
     List<Part> remainingParts = new ArrayList<>();
-    List<Part> partsToMerge = new ArrayList<>(new SegmentTimelineBuilder(rereadRecords).packedParts());
+    List<Part> partsToMerge =
+        new ArrayList<>(new SegmentTimelineBuilder(rereadRecords).packedParts());
     for (Part part : parts) {
       if (part.summary().firstOffset() >= exactFromOffset) {
         remainingParts.add(part);
@@ -474,7 +510,10 @@ public final class SegmentTimeline {
     return bytes;
   }
 
-  /** Returns the size of the timeline that {@link #forLookups} would return. The first call may read every frame. */
+  /**
+   * Returns the size of the timeline that {@link #forLookups} would return. The first call may read
+   * every frame.
+   */
   public long lookupSizeInBytes() {
     long bytes = sizeInBytes();
     for (Part part : parts) {
@@ -490,7 +529,7 @@ public final class SegmentTimeline {
   /** Returns how many bytes {@link #writeTo} writes. */
   public long writtenBytes() {
     long bytes = Integer.BYTES;
-    for (Part part : writtenParts()) {
+    for (Part part : partsToWrite()) {
       Holes holes = holesOf(part);
       bytes += part.writtenBytes() + (holes == null ? 0 : Integer.BYTES + holes.writtenBytes());
     }
@@ -499,10 +538,11 @@ public final class SegmentTimeline {
 
   /**
    * Writes the part count and the parts. Then, for each part whose {@link Holes} are known, writes
-   * the part's int32 index and its holes. Index files written by the first Whence release do not contain the holes.
+   * the part's int32 index and its holes. Index files written by the first Whence release do not
+   * contain the holes.
    */
   public void writeTo(ByteBuffer out) {
-    List<Part> writtenParts = writtenParts();
+    List<Part> writtenParts = partsToWrite();
     out.putInt(writtenParts.size());
     writtenParts.forEach(part -> part.writeTo(out));
     for (int i = 0; i < writtenParts.size(); i++) {
@@ -513,7 +553,7 @@ public final class SegmentTimeline {
     }
   }
 
-  private List<Part> writtenParts() {
+  private List<Part> partsToWrite() {
     return new SegmentTimelineBuilder(this).packedParts();
   }
 
@@ -535,7 +575,8 @@ public final class SegmentTimeline {
     while (in.hasRemaining()) {
       int i = in.getInt();
       if (!parts[i].summary().ordered()) {
-        throw new IllegalArgumentException("unexpected list of unused offsets for out-of-order part " + i);
+        throw new IllegalArgumentException(
+            "unexpected list of unused offsets for out-of-order part " + i);
       }
       parts[i] = parts[i].toStaircases().withHoles(Holes.readFrom(in));
     }

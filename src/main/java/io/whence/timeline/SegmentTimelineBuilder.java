@@ -7,15 +7,17 @@ import java.util.List;
 
 /**
  * Builds a segment's timeline (its in-memory time index) incrementally. New records are collected
- * in plain arrays, called the tail. A full tail is packed into a compact, immutable {@link Part}. Each part has a level, which is 0 for a newly packed part. The builder merges several parts of one level into a larger part of the next level, so that the number of parts stays small and
- * each record is repacked only a few times. The builder is not thread-safe, but the timelines that
- * it builds are immutable.
+ * in plain arrays, called the tail. A full tail is packed into a compact, immutable {@link Part}.
+ * Each part has a level, which is 0 for a newly packed part. The builder merges several parts of
+ * one level into a larger part of the next level, so that the number of parts stays small and each
+ * record is repacked only a few times. The builder is not thread-safe, but the timelines that it
+ * builds are immutable.
  */
 public final class SegmentTimelineBuilder {
   /** The maximum number of unpacked records. It is small because a search may scan all of them. */
-  private static final int TAIL_RECORDS = 256;
+  private static final int MAX_TAIL_RECORDS = 256;
 
-  private static final int INITIAL_RECORDS = 8;
+  private static final int INITIAL_TAIL_CAPACITY = 8;
 
   /** The number of parts on one level that are merged into one part on the next level. */
   private static final int MERGE_FACTOR = 8;
@@ -23,7 +25,10 @@ public final class SegmentTimelineBuilder {
   private final List<Part> parts = new ArrayList<>();
   private final List<Integer> levels = new ArrayList<>();
 
-  /** The offsets of the tail's records. The array starts empty to save memory, because most logs are idle. */
+  /**
+   * The offsets of the tail's records. The array starts empty to save memory, because most logs are
+   * idle.
+   */
   private long[] offsets = new long[0];
 
   private long[] timestampMs = new long[0];
@@ -57,10 +62,10 @@ public final class SegmentTimelineBuilder {
 
   /** Appends a record. A negative timestamp means that the record has no timestamp. */
   public void addRecord(long offset, long recordMs) {
-    if (count == TAIL_RECORDS) {
+    if (count == MAX_TAIL_RECORDS) {
       packTail();
     } else if (count == offsets.length) {
-      int capacity = Math.min(TAIL_RECORDS, Math.max(INITIAL_RECORDS, 2 * count));
+      int capacity = Math.min(MAX_TAIL_RECORDS, Math.max(INITIAL_TAIL_CAPACITY, 2 * count));
       offsets = Arrays.copyOf(offsets, capacity);
       timestampMs = Arrays.copyOf(timestampMs, capacity);
     }
@@ -77,8 +82,8 @@ public final class SegmentTimelineBuilder {
 
   private void packTail() {
     addPart(tail().pack(), 0);
-    offsets = new long[TAIL_RECORDS];
-    timestampMs = new long[TAIL_RECORDS];
+    offsets = new long[MAX_TAIL_RECORDS];
+    timestampMs = new long[MAX_TAIL_RECORDS];
     count = 0;
     tailMinMs = Long.MAX_VALUE;
     attributes = attributes.last();
@@ -88,7 +93,7 @@ public final class SegmentTimelineBuilder {
   private static int levelOf(Part part) {
     int level = 0;
     long rows = part.rowCount();
-    for (long capacity = TAIL_RECORDS; capacity < rows; capacity *= MERGE_FACTOR) {
+    for (long capacity = MAX_TAIL_RECORDS; capacity < rows; capacity *= MERGE_FACTOR) {
       level++;
     }
     return level;
@@ -111,7 +116,9 @@ public final class SegmentTimelineBuilder {
     }
   }
 
-  /** Returns all parts, followed by one more part that holds the tail's records, if there are any. */
+  /**
+   * Returns all parts, followed by one more part that holds the tail's records, if there are any.
+   */
   List<Part> packedParts() {
     List<Part> allParts = new ArrayList<>(parts);
     if (count > 0) {

@@ -6,7 +6,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts an index of all records, which is stored in bit-packed blocks called frames, into the two <em>staircases</em> of a {@link Timeline}. The ascending staircase lists the records whose timestamp is larger than all earlier timestamps. The descending staircase lists the records whose timestamp is smaller than all later timestamps. Stateless.
+ * Converts an index of all records, which is stored in bit-packed blocks called frames, into the
+ * two <em>staircases</em> of a {@link Timeline}. The ascending staircase lists the records whose
+ * timestamp is larger than all earlier timestamps. The descending staircase lists the records whose
+ * timestamp is smaller than all later timestamps. Stateless.
  */
 final class StaircaseExtractor {
   private StaircaseExtractor() {}
@@ -15,23 +18,26 @@ final class StaircaseExtractor {
     return Objects.requireNonNull(extract(frames, Integer.MAX_VALUE));
   }
 
-  /** Extracts the staircases, or returns null if together they have more than {@code maxRows} rows. */
+  /**
+   * Extracts the staircases, or returns null if together they have more than {@code maxRows} rows.
+   */
   static @Nullable Timeline extract(RecordFrames frames, int maxRows) {
     BitSet minima = runningMinima(frames, maxRows);
-    Steps ascending = minima == null ? null : ascending(frames, maxRows - minima.cardinality());
+    PackedTable ascending =
+        minima == null ? null : ascending(frames, maxRows - minima.cardinality());
     return (minima == null || ascending == null)
         ? null
         : new Timeline(
             frames.summary(), ascending, descending(frames, minima), null, frames.attributes());
   }
 
-  private static @Nullable Steps ascending(RecordFrames frames, int maxRows) {
+  private static @Nullable PackedTable ascending(RecordFrames frames, int maxRows) {
     long[] words = frames.words();
-    StepsWriter writer = new StepsWriter(Columns.ASCENDING);
+    PackedTableWriter writer = new PackedTableWriter(Columns.ASCENDING);
     long maxMs = -1;
     int count = 0;
     for (int frame = 0; frame < frames.frameCount() && count <= maxRows; frame++) {
-      int frameStart = frames.position(frame);
+      int frameStart = frames.startOfFrame(frame);
       for (int row = 0; row < Frame.rows(words, frameStart); row++) {
         long ms = Frame.timestampMs(words, frameStart, row);
         if (ms > maxMs) {
@@ -41,7 +47,7 @@ final class StaircaseExtractor {
         }
       }
     }
-    return count > maxRows ? null : writer.toSteps();
+    return count > maxRows ? null : writer.build();
   }
 
   /**
@@ -55,7 +61,7 @@ final class StaircaseExtractor {
     int count = 0;
     int index = frames.rowCount();
     for (int frame = frames.frameCount() - 1; frame >= 0 && count <= maxRows; frame--) {
-      int frameStart = frames.position(frame);
+      int frameStart = frames.startOfFrame(frame);
       for (int row = Frame.rows(words, frameStart) - 1; row >= 0; row--) {
         long ms = Frame.timestampMs(words, frameStart, row);
         index--;
@@ -69,16 +75,16 @@ final class StaircaseExtractor {
     return count > maxRows ? null : minima;
   }
 
-  private static Steps descending(RecordFrames frames, BitSet minima) {
+  private static PackedTable descending(RecordFrames frames, BitSet minima) {
     long[] words = frames.words();
-    StepsWriter writer = new StepsWriter(Columns.DESCENDING);
+    PackedTableWriter writer = new PackedTableWriter(Columns.DESCENDING);
     int frame = 0;
     int rowsBefore = 0;
     for (int index = minima.nextSetBit(0); index >= 0; index = minima.nextSetBit(index + 1)) {
-      while (index - rowsBefore >= Frame.rows(words, frames.position(frame))) {
-        rowsBefore += Frame.rows(words, frames.position(frame++));
+      while (index - rowsBefore >= Frame.rows(words, frames.startOfFrame(frame))) {
+        rowsBefore += Frame.rows(words, frames.startOfFrame(frame++));
       }
-      int frameStart = frames.position(frame);
+      int frameStart = frames.startOfFrame(frame);
       int row = index - rowsBefore;
       long ms = Frame.timestampMs(words, frameStart, row);
       long offset = Frame.lastOffset(words, frameStart, row);
@@ -86,12 +92,12 @@ final class StaircaseExtractor {
         writer.add(ms, offset, 0, 0);
       } else {
         boolean endsFrame = row + 1 == Frame.rows(words, frameStart);
-        int nextFrameStart = endsFrame ? frames.position(frame + 1) : frameStart;
+        int nextFrameStart = endsFrame ? frames.startOfFrame(frame + 1) : frameStart;
         int nextRow = endsFrame ? 0 : row + 1;
         long gap = Frame.firstOffset(words, nextFrameStart, nextRow) - offset - 1;
         writer.add(ms, offset, gap, Frame.timestampMs(words, nextFrameStart, nextRow) - ms);
       }
     }
-    return writer.toSteps();
+    return writer.build();
   }
 }

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * last record at or before any time has a smaller timestamp than all records after it. These
  * running minima form the <em>descending staircase</em>, which is also stored in offset order.
  *
- * <p>The records are <em>ordered</em> if no timestamp decreases or is missing. In that case one staircase suffices, and each of its rows describes a <em>run</em>: a sequence of records with equal timestamps. Together with the {@link Holes} (the unused offsets inside runs), the runs
+ * <p>The records are <em>ordered</em> if no timestamp decreases or is missing. In that case one
+ * staircase suffices, and each of its rows describes a <em>run</em>: a sequence of records with
+ * equal timestamps. Together with the {@link Holes} (the unused offsets inside runs), the runs
  * describe every record, so the timeline can also count records and look up offsets.
  */
 final class Timeline implements Part, OrderedRecords {
@@ -21,7 +23,7 @@ final class Timeline implements Part, OrderedRecords {
   static final Timeline EMPTY =
       new Timeline(
           new PartSummary(0, 0, -1, true),
-          new StepsWriter(Columns.RUNS).toSteps(),
+          new PackedTableWriter(Columns.RUNS).build(),
           null,
           Holes.NONE,
           RecordAttributes.NONE);
@@ -29,28 +31,34 @@ final class Timeline implements Part, OrderedRecords {
   private static final int OVERHEAD_BYTES = 112;
 
   private final PartSummary summary;
-  private final Steps ascending;
-  private final @Nullable Steps descending;
+  private final PackedTable ascending;
+  private final @Nullable PackedTable descending;
   private final RecordAttributes attributes;
 
   /** Null if the records are not ordered, or come from a file that does not list the holes. */
   private final @Nullable Holes holes;
 
   /**
-   * For each frame (block of rows) of the ascending staircase, the total size of the gaps in all earlier frames. A gap consists of the unused offsets between two runs. Empty if there are no gaps.
+   * For each frame (block of rows) of the ascending staircase, the total size of the gaps in all
+   * earlier frames. A gap consists of the unused offsets between two runs. Empty if there are no
+   * gaps.
    */
   private final long[] gapsBeforeFrames;
 
   /** The column counts and column indexes of the staircases. */
   static final class Columns {
-    /** The column count for runs. A row holds a run's timestamp, its first offset and the number of unused offsets before the next run. */
+    /**
+     * The column count for runs. A row holds a run's timestamp, its first offset and the number of
+     * unused offsets before the next run.
+     */
     static final int RUNS = 3;
 
     /** The column count of an ascending staircase. A row holds a record's timestamp and offset. */
     static final int ASCENDING = 2;
 
     /**
-     * The column count of a descending staircase. A row holds a record's timestamp and offset, the number of unused offsets after the record, and the timestamp delta to the next record.
+     * The column count of a descending staircase. A row holds a record's timestamp and offset, the
+     * number of unused offsets after the record, and the timestamp delta to the next record.
      */
     static final int DESCENDING = 4;
 
@@ -58,7 +66,7 @@ final class Timeline implements Part, OrderedRecords {
     static final int GAP = 2;
 
     /** The index of the column that holds the timestamp delta to the next record. */
-    static final int NEXT_MS = 3;
+    static final int NEXT_TIMESTAMP_DELTA = 3;
 
     private Columns() {}
   }
@@ -71,7 +79,10 @@ final class Timeline implements Part, OrderedRecords {
    * @param ordered whether the part is stored as runs of non-decreasing timestamps
    */
   record PartSummary(long firstOffset, long firstMs, long lastOffset, boolean ordered) {
-    /** The serialized size: three int64 values and an int8 for the kind of part. The kind is 0 for two staircases, 1 for runs and 2 for {@link RecordFrames}. */
+    /**
+     * The serialized size: three int64 values and an int8 for the kind of part. The kind is 0 for
+     * two staircases, 1 for runs and 2 for {@link RecordFrames}.
+     */
     static final int BYTES = 3 * Long.BYTES + 1;
 
     void writeTo(ByteBuffer out, byte kind) {
@@ -86,8 +97,8 @@ final class Timeline implements Part, OrderedRecords {
   /** Creates a timeline. {@code descending} must be null if and only if the records are ordered. */
   Timeline(
       PartSummary summary,
-      Steps ascending,
-      @Nullable Steps descending,
+      PackedTable ascending,
+      @Nullable PackedTable descending,
       @Nullable Holes holes,
       RecordAttributes attributes) {
     if (summary.ordered() != (descending == null)) {
@@ -98,7 +109,8 @@ final class Timeline implements Part, OrderedRecords {
     this.descending = descending;
     this.attributes = attributes;
     this.holes = holes;
-    this.gapsBeforeFrames = holes == null ? Steps.NO_SUMS : ascending.sumsBeforeFrames(Columns.GAP);
+    this.gapsBeforeFrames =
+        holes == null ? PackedTable.NO_SUMS : ascending.sumsBeforeFrames(Columns.GAP);
   }
 
   @Nullable Holes holes() {
@@ -130,7 +142,7 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   @Override
-  public long timedCount() {
+  public long timestampedCount() {
     return recordCount();
   }
 
@@ -156,8 +168,9 @@ final class Timeline implements Part, OrderedRecords {
   private long countBelow(long offset, int row) {
     long unusedOffsets = Objects.requireNonNull(holes).countBelow(offset);
     if (gapsBeforeFrames.length > 0) {
-      int frame = row / Steps.FRAME_ROWS;
-      unusedOffsets += gapsBeforeFrames[frame] + ascending.sum(frame, row % Steps.FRAME_ROWS, Columns.GAP);
+      int frame = row / PackedTable.FRAME_ROWS;
+      unusedOffsets +=
+          gapsBeforeFrames[frame] + ascending.sum(frame, row % PackedTable.FRAME_ROWS, Columns.GAP);
     }
     return offset - summary.firstOffset() - unusedOffsets;
   }
@@ -237,23 +250,23 @@ final class Timeline implements Part, OrderedRecords {
         attributes);
   }
 
-  private @Nullable Steps descendingFrom(long offset) {
+  private @Nullable PackedTable descendingFrom(long offset) {
     if (descending == null) {
       return null;
     }
     int row = 0;
-    while (descending.value(row, Steps.OFFSET) < offset) {
+    while (descending.value(row, PackedTable.OFFSET) < offset) {
       row++; // Terminates, because the last record with a timestamp is at or after the offset.
     }
     return descending.from(row);
   }
 
-  Steps ascending() {
+  PackedTable ascending() {
     return ascending;
   }
 
   /** Returns the staircase that {@link #lastAtOrBefore} searches. */
-  Steps descending() {
+  PackedTable descending() {
     return descending == null ? ascending : descending;
   }
 
@@ -275,7 +288,7 @@ final class Timeline implements Part, OrderedRecords {
   @Override
   public long maxMs() {
     int rows = ascending.rowCount();
-    return rows == 0 ? Long.MIN_VALUE : ascending.value(rows - 1, Steps.TIMESTAMP);
+    return rows == 0 ? Long.MIN_VALUE : ascending.value(rows - 1, PackedTable.TIMESTAMP);
   }
 
   @Override
@@ -315,11 +328,11 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   long ascendingMs(int row) {
-    return ascending.value(row, Steps.TIMESTAMP);
+    return ascending.value(row, PackedTable.TIMESTAMP);
   }
 
   long ascendingOffset(int row) {
-    return ascending.value(row, Steps.OFFSET);
+    return ascending.value(row, PackedTable.OFFSET);
   }
 
   /** Returns the number of rows in the descending staircase (the running minima). */
@@ -331,20 +344,22 @@ final class Timeline implements Part, OrderedRecords {
    * Returns the last row of the descending staircase at or before a time, or -1 if there is none.
    */
   int lastAtOrBefore(long timestampMs) {
-    Steps staircase = descending();
+    PackedTable staircase = descending();
     // Adding 1 to Long.MAX_VALUE would overflow.
     int firstRowAfter =
-        timestampMs == Long.MAX_VALUE ? staircase.rowCount() : staircase.firstAtOrAfter(timestampMs + 1);
+        timestampMs == Long.MAX_VALUE
+            ? staircase.rowCount()
+            : staircase.firstAtOrAfter(timestampMs + 1);
     return firstRowAfter - 1;
   }
 
   long descendingMs(int row) {
-    return descending().value(row, Steps.TIMESTAMP);
+    return descending().value(row, PackedTable.TIMESTAMP);
   }
 
   long descendingOffset(int row) {
     if (descending != null) {
-      return descending.value(row, Steps.OFFSET);
+      return descending.value(row, PackedTable.OFFSET);
     }
     return row == ascending.rowCount() - 1 ? summary.lastOffset() : lastOffsetOfRun(ascending, row);
   }
@@ -352,8 +367,8 @@ final class Timeline implements Part, OrderedRecords {
   /**
    * Returns the last offset of a run in an ordered timeline. Must not be called for the last run.
    */
-  static long lastOffsetOfRun(Steps runs, int row) {
-    return runs.value(row + 1, Steps.OFFSET) - 1 - runs.value(row, Columns.GAP);
+  static long lastOffsetOfRun(PackedTable runs, int row) {
+    return runs.value(row + 1, PackedTable.OFFSET) - 1 - runs.value(row, Columns.GAP);
   }
 
   /** Returns whether another record follows the record at a row of the descending staircase. */
@@ -364,21 +379,21 @@ final class Timeline implements Part, OrderedRecords {
   /** Returns the offset of the next record. Requires {@link #hasNext}. */
   long nextOffset(int descendingRow) {
     return descending == null
-        ? ascending.value(descendingRow + 1, Steps.OFFSET)
-        : descending.value(descendingRow, Steps.OFFSET)
+        ? ascending.value(descendingRow + 1, PackedTable.OFFSET)
+        : descending.value(descendingRow, PackedTable.OFFSET)
             + 1
             + descending.value(descendingRow, Columns.GAP);
   }
 
   /**
-   * Returns the timestamp of the next record, or a negative value if that record has no timestamp. Requires {@link
-   * #hasNext}.
+   * Returns the timestamp of the next record, or a negative value if that record has no timestamp.
+   * Requires {@link #hasNext}.
    */
   long nextMs(int descendingRow) {
     return descending == null
-        ? ascending.value(descendingRow + 1, Steps.TIMESTAMP)
-        : descending.value(descendingRow, Steps.TIMESTAMP)
-            + descending.value(descendingRow, Columns.NEXT_MS);
+        ? ascending.value(descendingRow + 1, PackedTable.TIMESTAMP)
+        : descending.value(descendingRow, PackedTable.TIMESTAMP)
+            + descending.value(descendingRow, Columns.NEXT_TIMESTAMP_DELTA);
   }
 
   @Override
@@ -418,8 +433,8 @@ final class Timeline implements Part, OrderedRecords {
   /** Reads the output of {@link #writeTo}. */
   static Timeline readFrom(ByteBuffer in) {
     PartSummary summary = PartSummary.readFrom(in);
-    Steps ascending = Steps.readFrom(in);
-    Steps descending = summary.ordered() ? null : Steps.readFrom(in);
+    PackedTable ascending = PackedTable.readFrom(in);
+    PackedTable descending = summary.ordered() ? null : PackedTable.readFrom(in);
     return new Timeline(summary, ascending, descending, null, RecordAttributes.readFrom(in));
   }
 }

@@ -8,15 +8,19 @@ import org.jspecify.annotations.Nullable;
  * Searches many segment timelines (in-memory time indexes) for the same timestamp. A single search
  * is a chain of dependent memory reads, each of which may miss the CPU cache. Each loop in this
  * class performs one step of that chain for all timelines, so that the processor can overlap the
- * cache misses. Each timeline occupies a numbered slot, and sets of slots are represented as bit masks. Not thread-safe.
+ * cache misses. Each timeline occupies a numbered slot, and sets of slots are represented as bit
+ * masks. Not thread-safe.
  *
- * <p>A timeline consists of {@link Part parts}, each of which covers a range of records. A part is searched either through a <em>staircase</em>, which is a sorted table of its running timestamp maxima or minima, or through its <em>frames</em>, which are bit-packed blocks that list every record.
+ * <p>A timeline consists of {@link Part parts}, each of which covers a range of records. A part is
+ * searched either through a <em>staircase</em>, which is a sorted table of its running timestamp
+ * maxima or minima, or through its <em>frames</em>, which are bit-packed blocks that list every
+ * record.
  */
 public final class TimelineBatch {
   public static final int CAPACITY = Long.SIZE;
 
   private @Nullable SegmentTimeline[] timelines = new SegmentTimeline[CAPACITY];
-  private @Nullable Steps[] steps = new Steps[CAPACITY];
+  private @Nullable PackedTable[] staircases = new PackedTable[CAPACITY];
   private final int[] parts = new int[CAPACITY];
   private final int[] frames = new int[CAPACITY];
   private final int[] rows = new int[CAPACITY];
@@ -36,7 +40,7 @@ public final class TimelineBatch {
 
   /** Keeps the compiler from removing the prefetching reads. */
   @SuppressWarnings("UnusedVariable")
-  private long prefetched;
+  private long prefetchSink;
 
   /** Puts a timeline into a slot. Searches skip a slot that is set to null. */
   public void set(int slot, @Nullable SegmentTimeline timeline) {
@@ -44,15 +48,18 @@ public final class TimelineBatch {
   }
 
   /**
-   * Releases the timelines. This method allocates new arrays instead of reusing the existing ones, because the G1 garbage collector adds a memory fence whenever a reference is stored into an old-generation object.
+   * Releases the timelines. This method allocates new arrays instead of reusing the existing ones,
+   * because the G1 garbage collector adds a memory fence whenever a reference is stored into an
+   * old-generation object.
    */
   public void clear() {
     timelines = new SegmentTimeline[CAPACITY];
-    steps = new Steps[CAPACITY];
+    staircases = new PackedTable[CAPACITY];
   }
 
   /**
-   * Searches each timeline for the first record at or after a timestamp, which must not be negative.
+   * Searches each timeline for the first record at or after a timestamp, which must not be
+   * negative.
    *
    * @return a bit mask of the slots for which a record was found
    */
@@ -60,10 +67,10 @@ public final class TimelineBatch {
     long slotsWithoutStaircase = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
-      int part = timeline == null ? -1 : timeline.firstPartReaching(timestampMs);
+      int part = timeline == null ? -1 : timeline.firstPartWithRecordAtOrAfter(timestampMs);
       parts[i] = part;
-      Steps staircase = timeline == null || part < 0 ? null : timeline.ascending(part);
-      steps[i] = staircase;
+      PackedTable staircase = timeline == null || part < 0 ? null : timeline.ascending(part);
+      staircases[i] = staircase;
       slotsWithoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
     }
     search(count, timestampMs);
@@ -79,10 +86,10 @@ public final class TimelineBatch {
     long slotsWithoutStaircase = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
-      int part = timeline == null ? -1 : timeline.lastPartReaching(timestampMs);
+      int part = timeline == null ? -1 : timeline.lastPartWithRecordAtOrBefore(timestampMs);
       parts[i] = part;
-      Steps staircase = timeline == null || part < 0 ? null : timeline.descending(part);
-      steps[i] = staircase;
+      PackedTable staircase = timeline == null || part < 0 ? null : timeline.descending(part);
+      staircases[i] = staircase;
       slotsWithoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
     }
     search(count, timestampMs + 1);
@@ -90,32 +97,35 @@ public final class TimelineBatch {
     return readResults(count, timestampMs, false);
   }
 
-  /** Performs {@link Steps#firstAtOrAfter} on every staircase (see {@link Timeline}). */
+  /** Performs {@link PackedTable#firstAtOrAfter} on every staircase (see {@link Timeline}). */
   private void search(int count, long timestampMs) {
     for (int i = 0; i < count; i++) {
-      Steps staircase = steps[i];
+      PackedTable staircase = staircases[i];
       frames[i] = staircase == null ? -1 : staircase.lastFrameBefore(timestampMs);
     }
     long sum = 0;
     for (int i = 0; i < count; i++) {
-      Steps staircase = steps[i];
+      PackedTable staircase = staircases[i];
       sum += staircase == null || frames[i] < 0 ? 0 : staircase.prefetch(frames[i]);
     }
-    prefetched = sum;
+    prefetchSink = sum;
     for (int i = 0; i < count; i++) {
-      Steps staircase = steps[i];
+      PackedTable staircase = staircases[i];
       rows[i] =
-          staircase == null || frames[i] < 0 ? 0 : staircase.candidates(frames[i], timestampMs);
+          staircase == null || frames[i] < 0 ? 0 : staircase.candidateRows(frames[i], timestampMs);
     }
     for (int i = 0; i < count; i++) {
-      Steps staircase = steps[i];
+      PackedTable staircase = staircases[i];
       if (staircase != null && frames[i] >= 0) {
         rows[i] = staircase.search(frames[i], rows[i], timestampMs);
       }
     }
   }
 
-  /** For each given slot, whose part has no staircase, finds and prefetches the frame that holds the result. */
+  /**
+   * For each given slot, whose part has no staircase, finds and prefetches the frame that holds the
+   * result.
+   */
   private void locateFrames(long slots, long timestampMs, boolean ascending) {
     long sum = 0;
     for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
@@ -126,8 +136,8 @@ public final class TimelineBatch {
       RecordFrames part = framesAt(i);
       positions[i] =
           ascending
-              ? part.firstPositionReaching(timestampMs)
-              : part.position(part.lastFrame(Integer.MAX_VALUE, 0, timestampMs));
+              ? part.firstFrameStartAtOrAfter(timestampMs)
+              : part.startOfFrame(part.lastFrame(Integer.MAX_VALUE, 0, timestampMs));
     }
     for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
       int i = Long.numberOfTrailingZeros(remaining);
@@ -143,7 +153,7 @@ public final class TimelineBatch {
               : Frame.rowsUpTo(words, positions[i], timestampMs);
       sum += Frame.prefetch(words, positions[i], scanRows[i]);
     }
-    prefetched += sum;
+    prefetchSink += sum;
   }
 
   private RecordFrames framesAt(int slot) {
@@ -173,7 +183,7 @@ public final class TimelineBatch {
           : timeline.lastInTail(timestampMs, hit);
     }
     int part = parts[slot];
-    Steps staircase = steps[slot];
+    PackedTable staircase = staircases[slot];
     if (staircase != null) {
       return ascending
           ? timeline.readAscending(part, staircase, rows[slot], hit)
@@ -193,7 +203,9 @@ public final class TimelineBatch {
     return timeline.setAttributes(part, hit);
   }
 
-  /** Returns whether the timeline has a record before the record that {@link #firstAtOrAfter} found. */
+  /**
+   * Returns whether the timeline has a record before the record that {@link #firstAtOrAfter} found.
+   */
   public boolean hasPredecessor(int slot) {
     SegmentTimeline timeline = timelines[slot];
     return parts[slot] > 0
@@ -201,7 +213,9 @@ public final class TimelineBatch {
         || (timeline != null && timeline.first(hit) && hit.offset() < offsets[slot]);
   }
 
-  /** Returns the offsets of the records found. Elements are undefined for slots without a result. */
+  /**
+   * Returns the offsets of the records found. Elements are undefined for slots without a result.
+   */
   public long[] offsets() {
     return offsets;
   }

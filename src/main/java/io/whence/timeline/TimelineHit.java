@@ -41,7 +41,9 @@ public final class TimelineHit {
     return false;
   }
 
-  /** Returns whether a record was found. If not, the results of the other accessors are undefined. */
+  /**
+   * Returns whether a record was found. If not, the results of the other accessors are undefined.
+   */
   public boolean isFound() {
     return found;
   }

@@ -4,7 +4,10 @@ import io.whence.timeline.Timeline.Columns;
 import io.whence.timeline.Timeline.PartSummary;
 import java.util.List;
 
-/** Merges consecutive {@link Part parts} of a segment's time index into a single part. Each part indexes a range of records. Not thread-safe. */
+/**
+ * Merges consecutive {@link Part parts} of a segment's time index into a single part. Each part
+ * indexes a range of records. Not thread-safe.
+ */
 final class TimelineMerger {
   private final List<Timeline> parts;
 
@@ -56,8 +59,8 @@ final class TimelineMerger {
    * Merges the running maxima: keeps each row whose timestamp exceeds all timestamps of the
    * preceding parts.
    */
-  private Steps ascending() {
-    StepsWriter writer = new StepsWriter(Columns.ASCENDING);
+  private PackedTable ascending() {
+    PackedTableWriter writer = new PackedTableWriter(Columns.ASCENDING);
     long maxMs = -1;
     for (Timeline part : parts) {
       int from = maxMs == Long.MAX_VALUE ? part.ascendingCount() : part.firstAtOrAfter(maxMs + 1);
@@ -66,33 +69,34 @@ final class TimelineMerger {
       }
       maxMs = Math.max(maxMs, part.maxMs());
     }
-    return writer.toSteps();
+    return writer.build();
   }
 
   /**
    * Merges the running minima: keeps each row whose timestamp is below all timestamps of the
    * following parts.
    */
-  private Steps descending() {
+  private PackedTable descending() {
     int[] retainedRowCounts = new int[parts.size()];
     long minMs = Long.MAX_VALUE;
     boolean laterPartHasTimestamp = false;
     for (int i = parts.size() - 1; i >= 0; i--) {
       Timeline part = parts.get(i);
-      retainedRowCounts[i] = laterPartHasTimestamp ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
+      retainedRowCounts[i] =
+          laterPartHasTimestamp ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
       minMs = Math.min(minMs, part.minMs());
       laterPartHasTimestamp |= part.descendingCount() > 0;
     }
-    StepsWriter writer = new StepsWriter(Columns.DESCENDING);
+    PackedTableWriter writer = new PackedTableWriter(Columns.DESCENDING);
     for (int i = 0; i < parts.size(); i++) {
       for (int row = 0; row < retainedRowCounts[i]; row++) {
         addDescending(writer, i, row);
       }
     }
-    return writer.toSteps();
+    return writer.build();
   }
 
-  private void addDescending(StepsWriter writer, int partIndex, int row) {
+  private void addDescending(PackedTableWriter writer, int partIndex, int row) {
     Timeline part = parts.get(partIndex);
     long ms = part.descendingMs(row);
     long offset = part.descendingOffset(row);

@@ -72,7 +72,7 @@ class ForwardedCertificateTest {
   }
 
   private static boolean isGranted(Policy policy, String subject) {
-    Principal client = CertificateIdentity.forwarded("Subject=\"" + subject + "\"");
+    Principal client = CertificateIdentity.fromForwardedHeader("Subject=\"" + subject + "\"");
     return policy.entitlements(client, 0).grants().allowsAny(Permission.LOOKUP);
   }
 }

@@ -48,7 +48,7 @@ class OidcTokensTest {
     assertThat(verify(issuer.sign(claims()))).isEqualTo("oidc:alice [role:sre]");
 
     authenticator =
-        authenticator.with(
+        authenticator.withPolicy(
             policy(issuer.policy().replace("}", ", name-claim: aud, roles-claim: realm.roles}")));
     assertThat(verify(tokenWith("realm", Map.of("roles", List.of("x", "y")))))
         .isEqualTo("oidc:whence [role:x, role:y]");
@@ -90,7 +90,7 @@ class OidcTokensTest {
   void unreachableIssuer_leavesCachedKeysValidForAnHour() throws Exception {
     assertThat(verify(issuer.sign(claims()))).startsWith("oidc:alice");
     issuer.close();
-    authenticator = authenticator.with(policy(issuer.policy()));
+    authenticator = authenticator.withPolicy(policy(issuer.policy()));
 
     clock.advance(59 * MINUTE);
     assertThat(verify(tokenWith("sub", "bob"))).startsWith("oidc:bob");
@@ -150,8 +150,8 @@ class OidcTokensTest {
       'https://example.com/app.roles' | {'https://example.com/app': {roles: [a]}}          | role:a
       kubernetes.io.namespace         | {'kubernetes.io': {namespace: a}}                  | role:a
       """)
-  void rolesClaimThatIsNestedOrHasDotsInItsName_isMappedToRoles(String path, String json, String roles)
-      throws Exception {
+  void rolesClaimThatIsNestedOrHasDotsInItsName_isMappedToRoles(
+      String path, String json, String roles) throws Exception {
     configure("roles-claim: " + path);
     Map<String, Object> claims = claims();
     claims.putAll(new Gson().<Map<String, Object>>fromJson(json, Map.class));
@@ -172,7 +172,7 @@ class OidcTokensTest {
   void severalIssuers_haveSeparateKeysAndPrincipals() throws Exception {
     try (OidcIssuer otherIssuer = new OidcIssuer()) {
       authenticator =
-          authenticator.with(
+          authenticator.withPolicy(
               policy(
                   """
                   oidc:
@@ -198,7 +198,8 @@ class OidcTokensTest {
     Path keys = Files.writeString(directory.resolve("keys.json"), "\uFEFF" + publishedKeys());
     String yaml = "oidc: {issuer: cluster, audience: whence, keys-file: keys.json}\ngrants: []";
     authenticator =
-        authenticator.with(PolicyParser.parse(yaml.getBytes(UTF_8), directory.resolve("p.yaml")));
+        authenticator.withPolicy(
+            PolicyParser.parse(yaml.getBytes(UTF_8), directory.resolve("p.yaml")));
     String oldToken = tokenWith("iss", "cluster");
     assertThat(verify(oldToken)).startsWith("oidc:alice");
 
@@ -243,7 +244,8 @@ class OidcTokensTest {
   }
 
   private void configure(String option) {
-    authenticator = authenticator.with(policy(issuer.policy().replace("}", ", " + option + "}")));
+    authenticator =
+        authenticator.withPolicy(policy(issuer.policy().replace("}", ", " + option + "}")));
   }
 
   private Principal principal(String token) {

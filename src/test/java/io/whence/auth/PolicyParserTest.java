@@ -156,7 +156,8 @@ class PolicyParserTest {
   }
 
   @Test
-  void docsExamplePolicy_allowsSreRoleToReset_andDefaultKubernetesPolicyDeniesLookups() throws IOException {
+  void docsExamplePolicy_allowsSreRoleToReset_andDefaultKubernetesPolicyDeniesLookups()
+      throws IOException {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[1].split("```")[0];
     Principal sre = new Principal("oidc:a", List.of("role:sre"), 0);

@@ -226,8 +226,7 @@ class ClientFileIT {
   }
 
   @Test
-  void plaintextConnectionToTlsListener_reportsMissingTlsInsteadOfOutOfMemory()
-      throws IOException {
+  void plaintextConnectionToTlsListener_reportsMissingTlsInsteadOfOutOfMemory() throws IOException {
     assertThat(launch("KAFKA_HEAP_OPTS=-Xmx128M", arguments("topics", "MUTUAL", "")))
         .contains("security.protocol=SSL")
         .doesNotContain("OutOfMemory", "ignoring")

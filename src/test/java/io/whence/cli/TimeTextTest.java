@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.cli.options.ClientTime;
+import io.whence.cli.options.TimeArgument;
 import io.whence.cli.options.TimeOptions;
-import io.whence.cli.options.TimeText;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.LocalTimeChoice;
@@ -101,7 +101,7 @@ class TimeTextTest {
   })
   void epochTimeWithUnitOption_isConvertedWithoutRoundingAndShownAsUtcTime(
       String unit, String digits, long seconds, int nanos, String plural) {
-    TimeText time = TimeText.parse("--from", digits, options("--unit", unit));
+    TimeArgument time = TimeArgument.parse("--from", digits, options("--unit", unit));
 
     assertThat(time.point().getTimestamp().getSeconds()).isEqualTo(seconds);
     assertThat(time.point().getTimestamp().getNanos()).isEqualTo(nanos);
@@ -201,7 +201,7 @@ class TimeTextTest {
   }
 
   private static TimePoint point(String text, String... args) {
-    return TimeText.parse("--from", text, options(args)).point();
+    return TimeArgument.parse("--from", text, options(args)).point();
   }
 
   private static TimeOptions options(String... args) {

@@ -48,8 +48,8 @@ class WindowOptionsTest {
     "--from 2024-03-09T10:30 --zone Asia/Shanghai --for PT1H, 2, 4",
     "--to 2024-03-09T03:00Z --for 30m, 2, 3"
   })
-  void windowGivenByStartEndOrDuration_resolvesToTheMatchingOffsetRange(String options, long start, long end)
-      throws IOException {
+  void windowGivenByStartEndOrDuration_resolvesToTheMatchingOffsetRange(
+      String options, long start, long end) throws IOException {
     WindowAnswer answer = resolve(options).getAnswers(0);
 
     assertThat(answer.getRange().getStartOffset()).isEqualTo(start);
@@ -68,7 +68,8 @@ class WindowOptionsTest {
         "--from 2018-11-04 --zone America/Sao_Paulo",
         "--from 2024-10-27T02:30 --zone Europe/Berlin --on-clock-change earlier"
       })
-  void oneHourDurationWithRelativeOrLocalTime_resolvesToWindowOfExactlyOneHour(String end) throws IOException {
+  void oneHourDurationWithRelativeOrLocalTime_resolvesToWindowOfExactlyOneHour(String end)
+      throws IOException {
     WindowQueryResult result = resolve(end + " --for 1h");
 
     assertThat(result.getToMs() - result.getFromMs()).isEqualTo(3_600_000);

@@ -91,7 +91,8 @@ public final class CommitTraffic implements InstantSource {
       return offsets
           .deleteOffsets(delete.group(), delete.partitions(), Cancellation.NONE)
           .thenApply(
-              all -> new RecordedOp.Deleted(all.stream().map(DeletedOffset::before).toList()));
+              all ->
+                  new RecordedOp.Deleted(all.stream().map(DeletedOffset::previousOffset).toList()));
     }
     if (request instanceof RecordedOp.DeleteGroup delete) {
       return offsets

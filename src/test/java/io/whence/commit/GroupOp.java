@@ -124,9 +124,9 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
             result ->
                 result.outcome()
                     + ":"
-                    + result.before()
+                    + result.previousOffset()
                     + ":"
-                    + result.now()
+                    + result.currentOffset()
                     + result.failure().map(failure -> ":" + failure.reason()).orElse(""))
         .collect(Collectors.joining(","));
   }

@@ -167,7 +167,7 @@ class KillCommitsIT {
   private static void checkHistory(GroupOffsets offsets, String name, int partition, long newest) {
     List<Long> changes =
         offsets.history(name, GroupOp.partition(partition), 10, Cancellation.NONE).stream()
-            .map(OffsetChange::after)
+            .map(OffsetChange::newOffset)
             .toList();
     assertThat(changes).isNotEmpty().first().isEqualTo(newest);
     assertThat(changes).isSortedAccordingTo((one, two) -> Long.compare(two, one));

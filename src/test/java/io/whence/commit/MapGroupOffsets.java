@@ -213,7 +213,8 @@ public final class MapGroupOffsets implements GroupOffsets {
   private static CommitResult notApplied(CommitResult result) {
     return result.failure().isPresent()
         ? result
-        : new CommitResult(CommitOutcome.NOT_APPLIED, result.before(), result.before(), null);
+        : new CommitResult(
+            CommitOutcome.NOT_APPLIED, result.previousOffset(), result.previousOffset(), null);
   }
 
   @GuardedBy("lock")
@@ -239,7 +240,10 @@ public final class MapGroupOffsets implements GroupOffsets {
     }
     boolean same =
         stored
-            .filter(s -> s.nextOffset() == entry.nextOffset() && s.epoch() == entry.leaderEpoch())
+            .filter(
+                s ->
+                    s.nextOffset() == entry.nextOffset()
+                        && s.storedLeaderEpoch() == entry.leaderEpoch())
             .filter(s -> s.metadata().equals(entry.metadata()))
             .isPresent();
     CommitOutcome outcome = same ? CommitOutcome.UNCHANGED : CommitOutcome.COMMITTED;

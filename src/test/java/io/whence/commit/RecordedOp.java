@@ -43,8 +43,8 @@ public record RecordedOp(long id, long call, long end, Request request, Response
     public static Verdict of(CommitResult result) {
       return new Verdict(
           result.outcome(),
-          result.before(),
-          result.now(),
+          result.previousOffset(),
+          result.currentOffset(),
           result.failure().map(failure -> failure.reason().name()).orElse(""));
     }
   }

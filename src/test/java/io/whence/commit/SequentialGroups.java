@@ -130,7 +130,7 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
 
   private static boolean isSame(CommitEntry entry, CommittedOffset stored) {
     return entry.nextOffset() == stored.nextOffset()
-        && entry.leaderEpoch() == stored.epoch()
+        && entry.leaderEpoch() == stored.storedLeaderEpoch()
         && entry.metadata().equals(stored.metadata());
   }
 

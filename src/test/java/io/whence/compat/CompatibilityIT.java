@@ -19,7 +19,8 @@ class CompatibilityIT {
 
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#all")
-  void flagsSettingsMetricsAndFieldsOfEarlierRelease_stillExist(Baseline baseline) throws IOException {
+  void flagsSettingsMetricsAndFieldsOfEarlierRelease_stillExist(Baseline baseline)
+      throws IOException {
     baseline.assertContainedIn(PublicNames.ofBuild());
   }
 

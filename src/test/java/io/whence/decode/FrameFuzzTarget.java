@@ -53,7 +53,7 @@ public final class FrameFuzzTarget implements FuzzTarget {
             : List.of(
                 new SourceRecord.Header("__value_schema_id", Arrays.copyOfRange(input, 1, split)));
     Optional<Decoded> decoded =
-        decoder.value(Arrays.copyOfRange(input, split, input.length), headers);
+        decoder.decodeValue(Arrays.copyOfRange(input, split, input.length), headers);
     if (decoded.isEmpty()) {
       return false;
     }

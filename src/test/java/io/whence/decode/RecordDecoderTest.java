@@ -66,7 +66,7 @@ class RecordDecoderTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "00", "00000001", "000000000000002a", "7b7d7b7d7b7d", "00ffffffff00"})
   void dataWithoutASchemaId_isNotDecodedAndSendsNoRegistryRequest(String hex) {
-    assertThat(decoder.value(HexFormat.of().parseHex(hex), List.of())).isEmpty();
+    assertThat(decoder.decodeValue(HexFormat.of().parseHex(hex), List.of())).isEmpty();
     assertThat(registry.requests).hasValue(0);
   }
 
@@ -87,7 +87,8 @@ class RecordDecoderTest {
   void corruptAvro_returnsAPerRecordError(String schema, String hex, String error) {
     registry.registerAvro(999, schema);
 
-    Decoded decoded = decoder.value(frame(999, hex == null ? "" : hex), List.of()).orElseThrow();
+    Decoded decoded =
+        decoder.decodeValue(frame(999, hex == null ? "" : hex), List.of()).orElseThrow();
 
     assertThat(decoded.json()).isNull();
     assertThat(decoded.error()).contains("schema 999", error);
@@ -106,8 +107,7 @@ class RecordDecoderTest {
           {"type":"fixed","name":"D","size":12,"logicalType":"duration"} | 0100000002000000ffffffff | {"months":1,"days":2,"milliseconds":4294967295}
           {"type":"fixed","name":"U","size":16,"logicalType":"uuid"}   | 123e4567e89b12d3a456426614174000 | "123e4567-e89b-12d3-a456-426614174000"
           """)
-  void lessCommonAvroTypes_decodeToExpectedJson(
-      String schema, String hex, String expected) {
+  void lessCommonAvroTypes_decodeToExpectedJson(String schema, String hex, String expected) {
     registry.registerAvro(999, schema);
     assertThat(json(frame(999, hex))).isEqualTo(expected);
   }
@@ -167,12 +167,12 @@ class RecordDecoderTest {
     var malformed = new SourceRecord.Header("__value_schema_id", new byte[] {1, 2});
     byte[] data = {84};
 
-    assertThat(decoder.value(data, List.of(malformed, valid)).orElseThrow().json())
+    assertThat(decoder.decodeValue(data, List.of(malformed, valid)).orElseThrow().json())
         .asString(UTF_8)
         .isEqualTo("42");
-    assertThat(decoder.value(data, List.of(valid, malformed)).orElseThrow().error())
+    assertThat(decoder.decodeValue(data, List.of(valid, malformed)).orElseThrow().error())
         .contains("malformed");
-    assertThat(decoder.key(data, List.of(valid))).isEmpty();
+    assertThat(decoder.decodeKey(data, List.of(valid))).isEmpty();
   }
 
   @Test
@@ -210,13 +210,13 @@ class RecordDecoderTest {
   }
 
   private String json(byte[] value) {
-    Decoded decoded = decoder.value(value, List.of()).orElseThrow();
+    Decoded decoded = decoder.decodeValue(value, List.of()).orElseThrow();
     assertThat(decoded.error()).isEmpty();
     return new String(decoded.json(), UTF_8);
   }
 
   private String error(byte[] value) {
-    return decoder.value(value, List.of()).orElseThrow().error();
+    return decoder.decodeValue(value, List.of()).orElseThrow().error();
   }
 
   private static byte[] frame(int id, String hex) {

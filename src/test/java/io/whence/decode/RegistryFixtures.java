@@ -33,7 +33,9 @@ public record RegistryFixtures(List<Sample> records, Map<String, JsonObject> sch
     }
 
     Optional<Decoded> decode(RecordDecoder decoder) {
-      return key ? decoder.key(bytes(), recordHeaders()) : decoder.value(bytes(), recordHeaders());
+      return key
+          ? decoder.decodeKey(bytes(), recordHeaders())
+          : decoder.decodeValue(bytes(), recordHeaders());
     }
 
     @Override

@@ -90,7 +90,7 @@ public final class GrpcCalls {
 
   public static CallScope scope(
       String rpc, long nowMs, OpenSources sources, CallLimits limits, CallListener listener) {
-    RequestContext context = GrpcContexts.current().within(limits.defaultDeadline());
+    RequestContext context = GrpcContexts.current().withTimeout(limits.defaultDeadline());
     AccessRequest request =
         new AccessRequest(
             rpc, Permission.LOOKUP, AccessRequest.Kind.QUERY, Credentials.NONE, () -> "", "");

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.commit.Commits;
 import io.whence.commit.DescribedGroups;
 import io.whence.commit.Group;
-import io.whence.commit.GroupsRead;
+import io.whence.commit.GroupReadResult;
 import io.whence.commit.lag.LagMonitor;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.commit.lag.TopicLag;
@@ -156,11 +156,11 @@ class PeerRoutingTest {
     }
     TimeWindow window = new TimeWindow(time, time + 50);
     WindowResolution found =
-        viaPeer(isolation, view -> view.window(new LogResolver(), window)).value();
+        viaPeer(isolation, view -> view.resolveWindow(new LogResolver(), window)).value();
     assertThat(found.range()).isEqualTo(oracle.resolveWindow(window, isolation).range());
     assertThat(found.recordCount())
         .isEqualTo(oracle.resolveWindow(window, isolation).recordCount());
-    assertThat(viaPeer(isolation, view -> view.unread(offset)).recordCount())
+    assertThat(viaPeer(isolation, view -> view.summarizeUnread(offset)).recordCount())
         .isEqualTo(oracle.unread(offset, isolation).recordCount());
   }
 
@@ -245,10 +245,10 @@ class PeerRoutingTest {
     LagSurvey survey =
         new LagSurvey(
             entry.a,
-            () -> new GroupsRead(List.of(group), List.of()),
+            () -> new GroupReadResult(List.of(group), List.of()),
             (names, wait) -> DescribedGroups.none(),
             new LagMonitor(() -> Instant.ofEpochMilli(T + 500)),
-            () -> PeerReplicas.perSearch(entry.peers));
+            () -> PeerReplicas.withIndependentSearches(entry.peers));
 
     assertThat(survey.poll(Cancellation.NONE).lags())
         .usingRecursiveFieldByFieldElementComparatorIgnoringFields("forecast")
@@ -256,7 +256,7 @@ class PeerRoutingTest {
 
     cluster.firstLog = LogSnapshot.unindexed("a", 0, 100, 100);
     assertThat(survey.poll(Cancellation.NONE).lags())
-        .extracting(TopicLag::offsets)
+        .extracting(TopicLag::offsetLag)
         .containsExactly(95L);
   }
 

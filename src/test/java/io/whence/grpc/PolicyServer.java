@@ -196,7 +196,7 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
            sources: '*', topics: '*', groups: '*'}
         """
             + rest;
-    policy = policy.with(PolicyParser.parse(yaml.getBytes(UTF_8)));
+    policy = policy.withPolicy(PolicyParser.parse(yaml.getBytes(UTF_8)));
   }
 
   /** Commits offset 2 for each topic. */

@@ -61,8 +61,8 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
 
   @Test
   void connectionQuotaExhausted_rejectsQueuedCallsOnlyOnThatConnection() {
-    long limit = RequestMemoryQuota.maxBytes();
-    assertThat(busyConnection.requestMemory().enter(limit)).isEmpty();
+    long limit = RequestMemoryQuota.maxConnectionBytes();
+    assertThat(busyConnection.requestMemory().tryReserve(limit)).isEmpty();
 
     RecordedResponses rejected = send(busyConnection, MANY_QUERIES);
     RecordedResponses fromMemory = send(busyConnection, request(query("memory", 1, 2)));
@@ -73,7 +73,7 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
         rejected, "pending requests on this connection already use " + limit + " bytes");
     assertThat(fromMemory.status()).isEqualTo("OK");
     assertThat(otherConnectionCall.status()).isEqualTo("OK");
-    busyConnection.requestMemory().leave(limit);
+    busyConnection.requestMemory().release(limit);
     RecordedResponses retry = send(busyConnection, MANY_QUERIES);
     loop.runLoop();
     assertThat(retry.status()).isEqualTo("OK");
@@ -83,7 +83,7 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   @Test
   void exhaustedGlobalQuota_rejectsQueuedCalls() {
     long limit = RequestMemoryQuota.maxServerBytes();
-    assertThat(new Connection(serverUnreadBytes, serverHeldBytes).requestMemory().enter(limit))
+    assertThat(new Connection(serverUnreadBytes, serverHeldBytes).requestMemory().tryReserve(limit))
         .isEmpty();
 
     RecordedResponses rejected = send(otherConnection, MANY_QUERIES);
@@ -96,13 +96,13 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   void requestLargerThanQuota_isAdmittedIfNoOtherRequestIsPending() {
     long oversizedBytes = 2 * RequestMemoryQuota.maxServerBytes();
 
-    assertThat(busyConnection.requestMemory().enter(oversizedBytes)).isEmpty();
-    assertThat(otherConnection.requestMemory().enter(1)).isPresent();
+    assertThat(busyConnection.requestMemory().tryReserve(oversizedBytes)).isEmpty();
+    assertThat(otherConnection.requestMemory().tryReserve(1)).isPresent();
     assertThat(otherConnection.requestMemory().bytes()).isZero();
 
-    busyConnection.requestMemory().leave(oversizedBytes);
-    assertThat(otherConnection.requestMemory().enter(1)).isEmpty();
-    otherConnection.requestMemory().leave(1);
+    busyConnection.requestMemory().release(oversizedBytes);
+    assertThat(otherConnection.requestMemory().tryReserve(1)).isEmpty();
+    otherConnection.requestMemory().release(1);
   }
 
   @Test
@@ -121,17 +121,18 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
   }
 
   @Test
-  void streamedRequestExceedsQuota_getsOverloadedErrorAfterEarlierResponses() throws InvalidProtocolBufferException {
-    long limit = RequestMemoryQuota.maxBytes();
+  void streamedRequestExceedsQuota_getsOverloadedErrorAfterEarlierResponses()
+      throws InvalidProtocolBufferException {
+    long limit = RequestMemoryQuota.maxConnectionBytes();
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     answers.ready = false;
     stream.onNext(streamed(1));
     assertThat(busyConnection.requestMemory().bytes()).isEqualTo(RequestBytes.of(MANY_QUERIES));
-    busyConnection.requestMemory().enter(limit - busyConnection.requestMemory().bytes());
+    busyConnection.requestMemory().tryReserve(limit - busyConnection.requestMemory().bytes());
 
     stream.onNext(streamed(2));
     assertThat(busyConnection.requestMemory().bytes()).isEqualTo(limit);
-    busyConnection.requestMemory().leave(limit - RequestBytes.of(MANY_QUERIES));
+    busyConnection.requestMemory().release(limit - RequestBytes.of(MANY_QUERIES));
     answers.ready = true;
     answers.onReady.run();
     loop.runAll();

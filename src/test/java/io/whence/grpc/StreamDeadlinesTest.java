@@ -176,8 +176,7 @@ class StreamDeadlinesTest {
 
   @ParameterizedTest
   @CsvSource({"60000, 100", "2000, 100", "1000, 100", "300, 30", "100, 10", "50, 10", "10, 5"})
-  void deadlineTimer_isScheduledEarlyByTenPercentOfTimeoutUpTo100Ms(
-      long deadlineMs, long aheadMs) {
+  void deadlineTimer_isScheduledEarlyByTenPercentOfTimeoutUpTo100Ms(long deadlineMs, long aheadMs) {
     begin(WATCH, deadlineMs);
 
     assertThat(loop.delays).containsExactly(Duration.ofMillis(deadlineMs - aheadMs));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class UnreadResponsesTest {
   private final AtomicLong serverUnreadBytes = new AtomicLong();
   private final Connection connection = new Connection(serverUnreadBytes, new AtomicLong());
-  private final UnreadResponses unread = connection.unread();
+  private final UnreadResponses unread = connection.unreadResponses();
 
   @Test
   void unreadBytesAboveConnectionLimit_rejectLargeLookupsUntilClientReads() {

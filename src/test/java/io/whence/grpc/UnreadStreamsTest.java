@@ -48,13 +48,13 @@ class UnreadStreamsTest extends TimestampLookupFixture {
 
     loop.runAll();
 
-    assertThat(connection.unread().bytes())
+    assertThat(connection.unreadResponses().bytes())
         .isEqualTo(answers.messages.get(0).length)
         .isGreaterThan(100_000);
     assertThat(loop.timers).extracting(ManualEventLoop.Timer::delay).containsExactly(STALL);
     answers.ready = true;
     answers.onReady.run();
-    assertThat(connection.unread().bytes()).isZero();
+    assertThat(connection.unreadResponses().bytes()).isZero();
     assertThat(loop.timers).isEmpty();
     assertThat(answers.status()).isNull();
   }
@@ -70,9 +70,9 @@ class UnreadStreamsTest extends TimestampLookupFixture {
     assertThat(answers.status()).isEqualTo("RESOURCE_EXHAUSTED");
     assertThat(streams.openCount()).isZero();
     // gRPC still buffers the response.
-    assertThat(connection.unread().bytes()).isEqualTo(answers.messages.get(0).length);
+    assertThat(connection.unreadResponses().bytes()).isEqualTo(answers.messages.get(0).length);
     answers.onClose.run();
-    assertThat(connection.unread().bytes()).isZero();
+    assertThat(connection.unreadResponses().bytes()).isZero();
   }
 
   @Test
@@ -80,11 +80,11 @@ class UnreadStreamsTest extends TimestampLookupFixture {
     send(begin(answers));
     answers.ready = false;
     loop.runAll();
-    assertThat(connection.unread().bytes()).isPositive();
+    assertThat(connection.unreadResponses().bytes()).isPositive();
 
     answers.onCancel.run();
 
-    assertThat(connection.unread().bytes()).isZero();
+    assertThat(connection.unreadResponses().bytes()).isZero();
     assertThat(loop.timers).isEmpty();
     assertThat(streams.openCount()).isZero();
   }
@@ -99,9 +99,9 @@ class UnreadStreamsTest extends TimestampLookupFixture {
     loop.runAll();
 
     assertThat(answers.status()).isEqualTo("OK");
-    assertThat(connection.unread().bytes()).isEqualTo(answers.messages.get(0).length);
+    assertThat(connection.unreadResponses().bytes()).isEqualTo(answers.messages.get(0).length);
     answers.onClose.run();
-    assertThat(connection.unread().bytes()).isZero();
+    assertThat(connection.unreadResponses().bytes()).isZero();
     assertThat(loop.timers).isEmpty();
   }
 
@@ -112,12 +112,13 @@ class UnreadStreamsTest extends TimestampLookupFixture {
     loop.runAll();
 
     assertThat(answers.messages).hasSize(1);
-    assertThat(connection.unread().bytes()).isZero();
+    assertThat(connection.unreadResponses().bytes()).isZero();
     assertThat(loop.timers).isEmpty();
   }
 
   @Test
-  void manyStreamsWithUnreadResponses_connectionQuotaLimitsBufferedBytes() throws InvalidProtocolBufferException {
+  void manyStreamsWithUnreadResponses_connectionQuotaLimitsBufferedBytes()
+      throws InvalidProtocolBufferException {
     List<RecordedResponses> clients = new ArrayList<>();
     for (int i = 0; i < 99; i++) {
       RecordedResponses client = new RecordedResponses();
@@ -130,7 +131,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
 
     long size = clients.get(0).messages.get(0).length;
     assertThat(99 * size).isGreaterThan(UnreadResponses.MAX_BYTES + 2 * size);
-    assertThat(connection.unread().bytes())
+    assertThat(connection.unreadResponses().bytes())
         .isBetween(UnreadResponses.MAX_BYTES, UnreadResponses.MAX_BYTES + 2 * size);
     StreamResolveTimestampResponse last =
         StreamResolveTimestampResponse.parseFrom(clients.get(98).messages.get(0));

@@ -12,32 +12,32 @@ class BandwidthTest {
 
   @Test
   void consecutiveDownloads_accumulateWaitTime() {
-    assertThat(bandwidth.charge(2_000)).isEqualTo(2_000);
-    assertThat(bandwidth.charge(500)).isEqualTo(2_500);
-    assertThat(bandwidth.charge(0)).isZero();
+    assertThat(bandwidth.recordDownload(2_000)).isEqualTo(2_000);
+    assertThat(bandwidth.recordDownload(500)).isEqualTo(2_500);
+    assertThat(bandwidth.recordDownload(0)).isZero();
   }
 
   @Test
   void afterIdlePeriod_burstIsLimitedToHalfASecondOfBandwidth() {
     nanos.set(TimeUnit.HOURS.toNanos(1));
-    assertThat(bandwidth.charge(2_000)).isEqualTo(1_500);
+    assertThat(bandwidth.recordDownload(2_000)).isEqualTo(1_500);
   }
 
   @Test
   void unlimitedBandwidth_neverDelaysReaders() {
-    Bandwidth.UNLIMITED.throttled();
+    Bandwidth.UNLIMITED.onBrokerThrottle();
     assertThat(Bandwidth.UNLIMITED.bytesPerSecond()).isEqualTo(Long.MAX_VALUE);
-    assertThat(Bandwidth.UNLIMITED.charge(Integer.MAX_VALUE)).isZero();
+    assertThat(Bandwidth.UNLIMITED.recordDownload(Integer.MAX_VALUE)).isZero();
   }
 
   @Test
   void brokerThrottling_rateIsHalvedAtMostOncePerSecondThenRecoversGradually() {
     Bandwidth shared = new Bandwidth(1_000_000, nanos::get);
-    shared.throttled();
-    shared.throttled();
-    assertThat(shared.charge(500_000)).isEqualTo(1_000);
+    shared.onBrokerThrottle();
+    shared.onBrokerThrottle();
+    assertThat(shared.recordDownload(500_000)).isEqualTo(1_000);
     nanos.set(TimeUnit.SECONDS.toNanos(1));
-    shared.throttled();
+    shared.onBrokerThrottle();
     assertThat(shared.bytesPerSecond()).isBetween(250_000L, 255_000L);
     nanos.set(TimeUnit.MINUTES.toNanos(2));
     assertThat(shared.bytesPerSecond()).isBetween(495_000L, 505_000L);

@@ -84,7 +84,8 @@ class FoundDamageTest {
   }
 
   @Test
-  void corruptSegmentCount_increasesOnFailedReadsAndDecreasesWhenSegmentsAreDeleted() throws IOException {
+  void corruptSegmentCount_increasesOnFailedReadsAndDecreasesWhenSegmentsAreDeleted()
+      throws IOException {
     try (LeaderLogFixture testLog = createLog()) {
       List<Long> bases = testLog.baseOffsets();
       corruptLastBatch(testLog, bases.get(0));

@@ -195,7 +195,8 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void restartAfterKill_remembersWhichTopicsWereQueriedAndWhichIndexesPinnedOrDropped() throws IOException {
+  void restartAfterKill_remembersWhichTopicsWereQueriedAndWhichIndexesPinnedOrDropped()
+      throws IOException {
     TopicCalls queried = topic("kafka", "primed", 2, 300);
     TopicCalls pinned = topic("kafka", "pinned", 1, 300);
     TopicCalls dropped = topic("kafka", "dropped", 1, 300);

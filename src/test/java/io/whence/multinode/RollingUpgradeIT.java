@@ -34,7 +34,8 @@ class RollingUpgradeIT {
   private int groups;
 
   @Test
-  void nodesOnDifferentVersions_forwardLookupsAndShareOffsetCommitsAndResetPlans() throws Exception {
+  void nodesOnDifferentVersions_forwardLookupsAndShareOffsetCommitsAndResetPlans()
+      throws Exception {
     Path previous = Release.previousJar();
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin();

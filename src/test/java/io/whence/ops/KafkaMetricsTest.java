@@ -26,7 +26,7 @@ class KafkaMetricsTest {
 
   @Test
   void fetches_areCountedPerFetcher_notPerTopic() {
-    KafkaEvents events = metrics.events("prod");
+    KafkaEvents events = metrics.replicationListener("prod");
     events.fetchSent("prod-0", 1);
     events.fetchSent("prod-0", 2);
     events.fetchSent("prod-1", 1);
@@ -62,7 +62,7 @@ class KafkaMetricsTest {
 
   @Test
   void partitionFetchFailures_areCountedByReason() {
-    KafkaEvents events = metrics.events("prod");
+    KafkaEvents events = metrics.replicationListener("prod");
     for (int i = 0; i < 1_000; i++) {
       events.partitionFailed(
           "prod-0",
@@ -77,11 +77,11 @@ class KafkaMetricsTest {
 
   @Test
   void removedRecordAndTaskFailureCounters_startAtZeroAndIncrement() {
-    KafkaEvents events = metrics.events("prod");
+    KafkaEvents events = metrics.replicationListener("prod");
     assertThat(count("whence.kafka.removed.records")).isZero();
     assertThat(count("whence.kafka.task.failures")).isZero();
 
-    events.removed("prod", new TopicPartition("a", 0), 5);
+    events.compactedRecordsRemoved("prod", new TopicPartition("a", 0), 5);
     events.taskFailed("prod", new IllegalStateException("broken"));
 
     assertThat(count("whence.kafka.removed.records")).isEqualTo(5);
@@ -90,22 +90,22 @@ class KafkaMetricsTest {
 
   @Test
   void failedTopicRefresh_incrementsRefreshFailures() {
-    KafkaEvents events = metrics.events("prod");
+    KafkaEvents events = metrics.replicationListener("prod");
     assertThat(count("whence.kafka.refresh.failures")).isZero();
 
-    events.refreshed("prod", true);
-    events.refreshed("prod", false);
-    events.refreshed("prod", false);
+    events.topicRefreshFinished("prod", true);
+    events.topicRefreshFinished("prod", false);
+    events.topicRefreshFinished("prod", false);
 
     assertThat(count("whence.kafka.refresh.failures")).isEqualTo(2);
   }
 
   @Test
   void replicaRepair_incrementsCounterWithoutTopicLabel() {
-    KafkaEvents events = metrics.events("prod");
+    KafkaEvents events = metrics.replicationListener("prod");
     assertThat(count("whence.kafka.repairs")).isZero();
 
-    events.repaired("prod", new TopicPartition("a", 0), 42);
+    events.repairStarted("prod", new TopicPartition("a", 0), 42);
 
     assertThat(count("whence.kafka.repairs")).isEqualTo(1);
     assertThat(registry.get("whence.kafka.repairs").counter().getId().getTag("topic")).isNull();
@@ -114,7 +114,8 @@ class KafkaMetricsTest {
   @Test
   void topicListFetchedDuringStartup_gaugeChangesFromZeroToOne() {
     AtomicBoolean listed = new AtomicBoolean();
-    metrics.watch("prod", listed::get, () -> SourceHealth.of(State.LOADING, "opening"));
+    metrics.registerPartitionGauges(
+        "prod", listed::get, () -> SourceHealth.of(State.LOADING, "opening"));
     assertThat(registry.get("whence.kafka.listed").tag("source", "prod").gauge().value()).isZero();
 
     listed.set(true);
@@ -127,7 +128,7 @@ class KafkaMetricsTest {
   void partitionGauges_reportPartitionCountsAndStalenessUntilUnregistered() {
     AtomicReference<SourceHealth> health =
         new AtomicReference<>(SourceHealth.of(State.LOADING, ""));
-    Runnable remove = metrics.watch("prod", () -> true, health::get);
+    Runnable remove = metrics.registerPartitionGauges("prod", () -> true, health::get);
     assertThat(registry.get("whence.kafka.oldest.staleness.ms").gauge().value()).isNaN();
     assertThat(registry.get("whence.kafka.oldest.removals.look.ms").gauge().value()).isNaN();
 

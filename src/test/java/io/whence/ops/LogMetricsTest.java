@@ -24,7 +24,7 @@ class LogMetricsTest {
   @Test
   void corruptRegionGauge_reportsTheCurrentCount() {
     AtomicInteger regionCount = new AtomicInteger();
-    metrics.watchCorruptRegions(regionCount::get);
+    metrics.registerCorruptRegionGauge(regionCount::get);
     assertThat(registry.get("whence.log.damages").gauge().value()).isZero();
     regionCount.set(3);
     assertThat(registry.get("whence.log.damages").gauge().value()).isEqualTo(3);

@@ -62,7 +62,7 @@ class MetricsDocTest {
                   spec.exposedName(),
                   spec.kind().title(),
                   labels.isEmpty() ? "–" : labels,
-                  spec.meaning()));
+                  spec.description()));
     }
     return rows;
   }

@@ -24,7 +24,7 @@ public final class BatchFuzzTarget implements FuzzTarget {
             new SourceRecord(1_000L, null, null, List.of()));
     List<byte[]> seeds = new ArrayList<>();
     for (CompressionCodec codec : CompressionCodec.values()) {
-      ByteBuffer batch = RecordBatchBuilder.createTime(records, codec, 0);
+      ByteBuffer batch = RecordBatchBuilder.buildWithCreateTime(records, codec, 0);
       byte[] bytes = new byte[batch.remaining()];
       batch.get(bytes);
       seeds.add(bytes);

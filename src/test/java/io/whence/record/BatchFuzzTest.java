@@ -67,7 +67,7 @@ class BatchFuzzTest {
     int rejected = 0;
     for (int round = 0; round < ROUNDS; round++) {
       CompressionCodec codec = codecs[random.nextInt(codecs.length)];
-      ByteBuffer batch = RecordBatchBuilder.createTime(records.next(20), codec, 0);
+      ByteBuffer batch = RecordBatchBuilder.buildWithCreateTime(records.next(20), codec, 0);
       byte[] bytes = Arrays.copyOf(batch.array(), batch.limit());
       rejected += isRejected(corrupt(bytes, random), seed, round) ? 1 : 0;
     }

@@ -46,8 +46,8 @@ class BatchOracleTest {
       CompressionCodec codec = codec();
       ByteBuffer batch =
           random.nextInt(4) == 0
-              ? RecordBatchBuilder.logAppendTime(records, codec, random.nextLong() >>> 1)
-              : RecordBatchBuilder.createTime(records, codec, random.nextInt(100) - 50);
+              ? RecordBatchBuilder.buildWithLogAppendTime(records, codec, random.nextLong() >>> 1)
+              : RecordBatchBuilder.buildWithCreateTime(records, codec, random.nextInt(100) - 50);
       RecordBatchBuilder.assignOffsets(batch, baseOffset, random.nextInt(100));
       ByteBuffer buffer = copyToRandomBufferType(batch);
 

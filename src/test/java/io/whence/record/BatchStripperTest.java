@@ -173,15 +173,13 @@ class BatchStripperTest {
     byte[] validBatch = BatchBuilder.batch(5).records(1, 2, 3).build();
     byte[] corruptBatch = BatchBuilder.batch(8).codec(CompressionCodec.LZ4).records(4, 5).build();
     corruptBatch[BatchFormat.RECORDS + 1] ^= 1;
-    stripper.strip(new RecordBatch().wrap(ByteBuffer.wrap(validBatch), 0), 0, RecordSink.NOTHING);
+    stripper.strip(new RecordBatch().wrap(ByteBuffer.wrap(validBatch), 0), 0, RecordSink.NO_OP);
     int size = stripper.sizeInBytes();
 
     assertThatThrownBy(
             () ->
                 stripper.strip(
-                    new RecordBatch().wrap(ByteBuffer.wrap(corruptBatch), 0),
-                    0,
-                    RecordSink.NOTHING))
+                    new RecordBatch().wrap(ByteBuffer.wrap(corruptBatch), 0), 0, RecordSink.NO_OP))
         .isInstanceOf(InvalidBatchException.class);
 
     assertThat(stripper.sizeInBytes()).isEqualTo(size);
@@ -196,7 +194,7 @@ class BatchStripperTest {
     }
     byte[] batch = builder.build();
 
-    stripper.strip(new RecordBatch().wrap(ByteBuffer.wrap(batch), 0), 0, RecordSink.NOTHING);
+    stripper.strip(new RecordBatch().wrap(ByteBuffer.wrap(batch), 0), 0, RecordSink.NO_OP);
 
     assertThat(stripper.sizeInBytes()).isBetween(7_000, 10_000);
   }

@@ -77,7 +77,7 @@ class CodecLibraryTest {
 
     private static String write(ByteBuffer batch) {
       try {
-        RecordBatchBuilder.compressed(
+        RecordBatchBuilder.compress(
             new byte[1_000], 1_000, new RecordBatch().wrap(batch, 0).codec());
         return "written";
       } catch (WhenceException e) {

@@ -28,7 +28,8 @@ class DecompressorTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void decompressedBatchTooLargeForHeap_failsWithUnsupportedError(CompressionCodec codec) throws IOException {
+  void decompressedBatchTooLargeForHeap_failsWithUnsupportedError(CompressionCodec codec)
+      throws IOException {
     Decompressor decompressor = new Decompressor(LIMIT, HEAP, LARGE_BATCHES);
     ByteBuffer large = zeros(codec, HEAP + 1);
 

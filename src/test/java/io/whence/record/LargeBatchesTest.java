@@ -66,7 +66,7 @@ class LargeBatchesTest {
 
     CompletableFuture<Integer> read =
         CompletableFuture.supplyAsync(() -> read(second, LARGE, Cancellation.NONE));
-    await().atMost(Duration.ofSeconds(60)).until(() -> largeBatches.waiting() == 1);
+    await().atMost(Duration.ofSeconds(60)).until(() -> largeBatches.waitingThreadCount() == 1);
     assertThat(read(cursor(largeBatches), SMALL, Cancellation.NONE)).isEqualTo(2);
     RecordBatch uncompressed = batch(4 * THRESHOLD, CompressionCodec.NONE);
     assertThat(read(cursor(largeBatches), uncompressed, Cancellation.NONE)).isEqualTo(2);
@@ -116,7 +116,9 @@ class LargeBatchesTest {
                 cursor.release();
               },
               task -> new Thread(task).start()));
-      await().atMost(Duration.ofSeconds(60)).until(() -> largeBatches.waiting() == number + 1);
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> largeBatches.waitingThreadCount() == number + 1);
     }
 
     first.release();

@@ -21,7 +21,7 @@ class RecordBatchBuilderTest {
     long seed = new Random().nextLong();
     System.out.println("RecordBatchBuilderTest seed " + seed);
     List<SourceRecord> records = new RandomRecords(new Random(seed)).next(500);
-    ByteBuffer batch = RecordBatchBuilder.createTime(records, codec, -1);
+    ByteBuffer batch = RecordBatchBuilder.buildWithCreateTime(records, codec, -1);
     RecordBatchBuilder.assignOffsets(batch, 1_000, 3);
 
     List<ReadRecord> expected = new ArrayList<>();
@@ -34,7 +34,7 @@ class RecordBatchBuilderTest {
   @Test
   void createTimeBatch_fillsMissingTimestampsAndSetsMaxTimestamp() {
     ByteBuffer batch =
-        RecordBatchBuilder.createTime(
+        RecordBatchBuilder.buildWithCreateTime(
             List.of(record(50), record(-1), record(20)), CompressionCodec.NONE, 70);
 
     view.wrap(batch, 0);
@@ -48,7 +48,8 @@ class RecordBatchBuilderTest {
   @Test
   void createTimeBatchWithoutTimestamps_maxTimestampIsMinusOne() {
     view.wrap(
-        RecordBatchBuilder.createTime(List.of(record(-1), record(-7)), CompressionCodec.NONE, -5),
+        RecordBatchBuilder.buildWithCreateTime(
+            List.of(record(-1), record(-7)), CompressionCodec.NONE, -5),
         0);
     assertThat(view.maxTimestampMs()).isEqualTo(-1);
   }
@@ -56,7 +57,7 @@ class RecordBatchBuilderTest {
   @Test
   void logAppendTime_everyRecordHasTheAppendTime() {
     ByteBuffer batch =
-        RecordBatchBuilder.logAppendTime(
+        RecordBatchBuilder.buildWithLogAppendTime(
             List.of(record(50), record(-1)), CompressionCodec.ZSTD, 900);
 
     assertThat(view.wrap(batch, 0).timestampType()).isEqualTo(TimestampType.LOG_APPEND_TIME);
@@ -68,7 +69,8 @@ class RecordBatchBuilderTest {
   @Test
   void assignOffsets_updatesHeaderAndKeepsCrcValid() {
     ByteBuffer batch =
-        RecordBatchBuilder.createTime(List.of(record(1), record(2)), CompressionCodec.LZ4, -1);
+        RecordBatchBuilder.buildWithCreateTime(
+            List.of(record(1), record(2)), CompressionCodec.LZ4, -1);
 
     RecordBatchBuilder.assignOffsets(batch, 77, 5);
 
@@ -82,9 +84,11 @@ class RecordBatchBuilderTest {
 
   @Test
   void emptyRecordList_throwsIllegalArgument() {
-    assertThatThrownBy(() -> RecordBatchBuilder.createTime(List.of(), CompressionCodec.NONE, 0))
+    assertThatThrownBy(
+            () -> RecordBatchBuilder.buildWithCreateTime(List.of(), CompressionCodec.NONE, 0))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> RecordBatchBuilder.logAppendTime(List.of(), CompressionCodec.NONE, 0))
+    assertThatThrownBy(
+            () -> RecordBatchBuilder.buildWithLogAppendTime(List.of(), CompressionCodec.NONE, 0))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -110,16 +110,16 @@ public final class FakeBrokers implements Brokers {
   }
 
   @Override
-  public CompletableFuture<Listed> listOffset(
+  public CompletableFuture<ListedOffset> listOffset(
       Brokers.Target target, long timestampMs, Duration limit) {
     if (timestampMs == EARLIEST) {
-      return respond(target, () -> new Listed(start, -1));
+      return respond(target, () -> new ListedOffset(start, -1));
     }
     return respond(
         target,
         () ->
             timestampMs == LATEST
-                ? new Listed(end(target.isolation()), -1, leaderEpoch)
+                ? new ListedOffset(end(target.isolation()), -1, leaderEpoch)
                 : timestampMs == MAX_TIMESTAMP ? largest() : search(timestampMs));
   }
 
@@ -127,7 +127,7 @@ public final class FakeBrokers implements Brokers {
    * Returns the MAX_TIMESTAMP result. Like Kafka's, it includes deleted records and the headers of
    * empty batches.
    */
-  private Listed largest() {
+  private ListedOffset largest() {
     long maxMs = batches.stream().mapToLong(RecordBatch::maxTimestampMs).max().orElse(-1);
     return first(record -> hasMaxTimestamp && record.timestampMs() == maxMs);
   }
@@ -136,7 +136,7 @@ public final class FakeBrokers implements Brokers {
    * Like Kafka, searches only the first segment that might contain a match. A segment without
    * timestamps always qualifies.
    */
-  private Listed search(long timestampMs) {
+  private ListedOffset search(long timestampMs) {
     start = Math.max(start, startAtNextSearch);
     for (List<RecordBatch> segment : segments) {
       long maxMs = segment.stream().mapToLong(RecordBatch::maxTimestampMs).max().orElse(-1);
@@ -149,15 +149,15 @@ public final class FakeBrokers implements Brokers {
                     && record.timestampMs() >= timestampMs);
       }
     }
-    return Listed.NONE;
+    return ListedOffset.NONE;
   }
 
-  private Listed first(Predicate<OracleRecord> match) {
+  private ListedOffset first(Predicate<OracleRecord> match) {
     return history.records().stream()
         .filter(match)
         .findFirst()
-        .map(record -> new Listed(record.offset(), record.timestampMs()))
-        .orElse(Listed.NONE);
+        .map(record -> new ListedOffset(record.offset(), record.timestampMs()))
+        .orElse(ListedOffset.NONE);
   }
 
   @Override

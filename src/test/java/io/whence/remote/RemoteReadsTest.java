@@ -82,13 +82,15 @@ class RemoteReadsTest {
 
   @Test
   void lagLookupWithinScanByteLimit_returnsExactRecordCount() {
-    assertThat(ALL.stream().map(run(20_000_000, false, log -> log.unread(1000).recordCount())))
+    assertThat(
+            ALL.stream()
+                .map(run(20_000_000, false, log -> log.summarizeUnread(1000).recordCount())))
         .containsOnly(1000L);
   }
 
   @Test
   void lagLookupExceedsScanByteLimit_returnsTimestampsButNoRecordCount() {
-    assertThat(ALL.stream().map(run(4_000_000, false, log -> log.unread(5))))
+    assertThat(ALL.stream().map(run(4_000_000, false, log -> log.summarizeUnread(5))))
         .allSatisfy(
             unread -> {
               assertThat(unread.recordCount()).isEqualTo(UnreadRecords.UNCOUNTED);
@@ -101,7 +103,7 @@ class RemoteReadsTest {
   @Test
   void timeWindowLookupExceedsScanByteLimit_failsUnlessInexactResultsAreAllowed() {
     Function<LogView, Bounded<WindowResolution>> window =
-        log -> log.window(new LogResolver(), new TimeWindow(T + 100, T + 200));
+        log -> log.resolveWindow(new LogResolver(), new TimeWindow(T + 100, T + 200));
     assertFails(() -> run(8_000_000, false, window).apply(ALL.get(0)), ErrorReason.NOT_FOLLOWED);
 
     broker.fetchedBytes = 0;
@@ -123,7 +125,10 @@ class RemoteReadsTest {
   @Test
   void timeWindowLookupWithinScanByteLimit_isExactEvenIfInexactResultsAreAllowed() {
     var windows =
-        run(40_000_000, true, log -> log.window(new LogResolver(), new TimeWindow(T, T + 100)));
+        run(
+            40_000_000,
+            true,
+            log -> log.resolveWindow(new LogResolver(), new TimeWindow(T, T + 100)));
 
     assertThat(ALL.stream().map(windows).map(Bounded::remainder)).containsOnlyNulls();
   }
@@ -138,7 +143,7 @@ class RemoteReadsTest {
             ALL,
             LEVEL,
             limits,
-            log -> log.window(new LogResolver(), new TimeWindow(T + 100, T + 200)));
+            log -> log.resolveWindow(new LogResolver(), new TimeWindow(T + 100, T + 200)));
 
     assertThat(ALL.stream().map(windows).map(Bounded::remainder))
         .allSatisfy(
@@ -161,7 +166,7 @@ class RemoteReadsTest {
                   ALL.subList(0, 1),
                   LEVEL,
                   limits,
-                  log -> log.window(new LogResolver(), new TimeWindow(T, T + 1000)))
+                  log -> log.resolveWindow(new LogResolver(), new TimeWindow(T, T + 1000)))
               .apply(ALL.get(0));
       tokens = new ResumeTokens();
       assertThat(broker.fetchedBytes).isLessThan(3_000_000);

@@ -44,7 +44,7 @@ class UnreadCacheTest {
   }
 
   private static UnreadRecords poll(FakeBrokers broker, long offset, UnreadCache.View view) {
-    return run(broker, UNCOMMITTED, ScanLimits.POLL, log -> log.unread(offset, view));
+    return run(broker, UNCOMMITTED, ScanLimits.POLL, log -> log.summarizeUnread(offset, view));
   }
 
   private static FakeBrokers brokerOf(byte[]... batches) {
@@ -85,7 +85,7 @@ class UnreadCacheTest {
 
   @Test
   void countingUnreadRecordsAgainAfterLogGrows_fetchesOnlyTheNewRecords() {
-    Function<LogView, UnreadRecords> lookup = log -> log.unread(400, retained);
+    Function<LogView, UnreadRecords> lookup = log -> log.summarizeUnread(400, retained);
     var unused = run(FakeBrokers.ordered(T, 100), UNCOMMITTED, ScanLimits.DEFAULT, lookup);
     FakeBrokers grown = FakeBrokers.ordered(T, 101);
 
@@ -113,11 +113,12 @@ class UnreadCacheTest {
             brokerOf(batch(0, T), open),
             isolation,
             ScanLimits.POLL,
-            log -> log.unread(0, retained));
+            log -> log.summarizeUnread(0, retained));
     FakeBrokers aborted =
         brokerOf(batch(0, T), open, BatchBuilder.abort(2, 7, 0, T), batch(3, T + 3));
 
-    UnreadRecords unread = run(aborted, isolation, ScanLimits.POLL, log -> log.unread(1, retained));
+    UnreadRecords unread =
+        run(aborted, isolation, ScanLimits.POLL, log -> log.summarizeUnread(1, retained));
 
     assertThat(unread.first().offset()).isEqualTo(3);
   }
@@ -156,7 +157,7 @@ class UnreadCacheTest {
   private UnreadRecords pollWithoutTopicId(FakeBrokers broker, long offset) {
     var source = new UnindexedSource(broker, 1, null);
     source.topicId = TopicId.placeholder(PARTITION.topic());
-    Function<LogView, UnreadRecords> lookup = log -> log.unread(offset, retained);
+    Function<LogView, UnreadRecords> lookup = log -> log.summarizeUnread(offset, retained);
     return ViewOracle.run(source, List.of(PARTITION), UNCOMMITTED, ScanLimits.POLL, lookup)
         .apply(PARTITION);
   }
@@ -270,7 +271,7 @@ class UnreadCacheTest {
             .get(random.nextInt(3));
     UnreadRecords found;
     try {
-      found = run(broker, isolation, limits, log -> log.unread(offset, view));
+      found = run(broker, isolation, limits, log -> log.summarizeUnread(offset, view));
     } catch (WhenceException e) {
       assertThat(RemoteSearch.isIncomplete(e)).as(e.getMessage()).isTrue();
       assertThat(limits).isNotEqualTo(ScanLimits.DEFAULT);

@@ -143,7 +143,7 @@ public final class ViewOracle {
   private void check(TimeWindow window) {
     WindowResolution found =
         resumeUntilExact(
-            log -> log.window(new LogResolver(), window),
+            log -> log.resolveWindow(new LogResolver(), window),
             partial -> {
               WindowResolution expected =
                   oracleWithoutUnsearched(partial.remainder()).resolveWindow(window, isolation);
@@ -172,7 +172,7 @@ public final class ViewOracle {
     Bounded<WindowResolution> result =
         run(
             ScanLimits.DEFAULT.withMaxLatenessMs(latenessMs),
-            log -> log.window(new LogResolver(), window));
+            log -> log.resolveWindow(new LogResolver(), window));
     Bounded.ScanRemainder remainder = result.remainder();
     BruteForce searched = remainder == null ? oracle : oracleWithoutUnsearched(remainder);
     assertThat(result.value().range())
@@ -245,14 +245,15 @@ public final class ViewOracle {
   }
 
   private void checkOffset(long offset) {
-    OffsetResolution found = run(ScanLimits.DEFAULT, log -> log.offset(new LogResolver(), offset));
+    OffsetResolution found =
+        run(ScanLimits.DEFAULT, log -> log.resolveOffset(new LogResolver(), offset));
     assertThat(BruteForce.comparable(found)).isEqualTo(oracle.resolveOffset(offset, isolation));
     assertThat(run(ScanLimits.DEFAULT, log -> log.recordAt(offset)).orElse(null))
         .isEqualTo(oracle.resolveOffset(offset, isolation).record());
-    UnreadRecords unread = run(ScanLimits.DEFAULT, log -> log.unread(offset));
+    UnreadRecords unread = run(ScanLimits.DEFAULT, log -> log.summarizeUnread(offset));
     assertThat(unread).isEqualTo(oracle.unread(offset, isolation));
     long to = randomRecord().offset();
-    OptionalLong count = run(ScanLimits.DEFAULT, log -> log.count(offset, to));
+    OptionalLong count = run(ScanLimits.DEFAULT, log -> log.countRecords(offset, to));
     assertThat(count)
         .hasValue(
             oracle.visible(isolation).stream()

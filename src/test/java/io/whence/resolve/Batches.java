@@ -57,7 +57,7 @@ public final class Batches {
             : new RecordStamp(
                 batch.offsets()[LAST],
                 batch.timestampsMs()[LAST],
-                batch.appendTimes() == 0
+                batch.logAppendTimeMask() == 0
                     ? TimestampType.CREATE_TIME
                     : TimestampType.LOG_APPEND_TIME,
                 batch.leaderEpochs()[LAST]);

@@ -43,7 +43,8 @@ class FollowedFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void replicaOfRealBrokerLog_allLookupResultsMatchBruteForceScan(String fixture) throws IOException {
+  void replicaOfRealBrokerLog_allLookupResultsMatchBruteForceScan(String fixture)
+      throws IOException {
     Path broker = Fixtures.unpack(fixture, directory.resolve("broker"));
     long seed = System.nanoTime();
     System.out.println("FollowedFixturesTest " + fixture + " seed " + seed);

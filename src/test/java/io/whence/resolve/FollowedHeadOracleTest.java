@@ -56,7 +56,8 @@ class FollowedHeadOracleTest {
   private long boundedResultCount;
 
   @Test
-  void replicaMissingOldestOffsets_successfulLookupsMatchBruteForceScanOfFullLog() throws IOException {
+  void replicaMissingOldestOffsets_successfulLookupsMatchBruteForceScanOfFullLog()
+      throws IOException {
     System.out.println("FollowedHeadOracleTest seed=" + SEED + " logs=" + LOGS);
     for (int index = 0; index < LOGS; index++) {
       long seed = SEED * 31 + index;
@@ -316,7 +317,7 @@ class FollowedHeadOracleTest {
           isEarliest && !isFirstFollowed(expected) ? null : expected.record(),
           expected.boundaryOffset(),
           expected.bounds(),
-          expected.outcome() != Outcome.FOUND && expected.startCut(),
+          expected.outcome() != Outcome.FOUND && expected.affectedByDeletion(),
           expected.origin());
     }
 
@@ -400,7 +401,7 @@ class FollowedHeadOracleTest {
           expected.firstRecord(),
           expected.lastRecord(),
           expected.bounds(),
-          expected.outcome() != Outcome.FOUND && expected.startCut(),
+          expected.outcome() != Outcome.FOUND && expected.affectedByDeletion(),
           expected.origin());
     }
 
@@ -419,7 +420,7 @@ class FollowedHeadOracleTest {
     }
 
     private void checkUnread(long offset, IsolationLevel isolation) {
-      runQuery(() -> resolver.unread(log, offset, isolation, Cancellation.NONE))
+      runQuery(() -> resolver.summarizeUnread(log, offset, isolation, Cancellation.NONE))
           .ifPresentOrElse(
               found ->
                   assertThat(found)

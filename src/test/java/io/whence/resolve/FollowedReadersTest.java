@@ -40,7 +40,8 @@ class FollowedReadersTest {
   private final LogResolver resolver = new LogResolver();
 
   @Test
-  void lookupsDuringReplicationAndCompaction_returnSameResultsFromMemoryAndFiles() throws Exception {
+  void lookupsDuringReplicationAndCompaction_returnSameResultsFromMemoryAndFiles()
+      throws Exception {
     long seed = System.nanoTime();
     System.out.println("FollowedReadersTest seed " + seed);
     FollowedLog log = open();
@@ -114,7 +115,7 @@ class FollowedReadersTest {
   /** A leader on which about one record in eight has been compacted away. */
   private record RandomlyCompactedLeader(Random random) implements LeaderRecords {
     @Override
-    public boolean has(long offset, long timestampMs) {
+    public boolean containsRecord(long offset, long timestampMs) {
       return random.nextInt(8) > 0;
     }
 

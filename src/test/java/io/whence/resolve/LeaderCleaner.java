@@ -71,7 +71,7 @@ final class LeaderCleaner {
   private record CompactedLeader(Set<Long> removedOffsets, Set<Long> queriedOffsets)
       implements LeaderRecords {
     @Override
-    public boolean has(long offset, long timestampMs) {
+    public boolean containsRecord(long offset, long timestampMs) {
       assertThat(queriedOffsets.add(offset)).as("offset %s is queried only once", offset).isTrue();
       return !removedOffsets.contains(offset);
     }

@@ -111,7 +111,7 @@ class LookupRegressionTest extends WrittenLogFixture {
     Resolution result = resolve(log, new AtOrAfter(102));
 
     assertFound(result, 5, 105);
-    assertThat(result.startCut()).isTrue();
+    assertThat(result.affectedByDeletion()).isTrue();
   }
 
   @Test
@@ -213,8 +213,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void timestampLookupWithoutMatch_reportsWhyNoRecordMatched()
-      throws IOException {
+  void timestampLookupWithoutMatch_reportsWhyNoRecordMatched() throws IOException {
     assertNoMatch(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
     assertNoMatch(resolve(load(log("0:-1")), new AtOrAfter(11)), Outcome.NO_TIMESTAMP, 1);
     deleteFiles();

@@ -217,7 +217,7 @@ class PreloadedLogOracleTest {
                 new Log(new TopicPartition("t", 0), log.snapshot(), log::trimLoadedTimeline));
           }
         });
-    while (preload.loadNext(Long.MAX_VALUE)) {}
+    while (preload.runPass(Long.MAX_VALUE)) {}
   }
 
   private void checkTimes(LogSnapshot log, BruteForce oracle, IsolationLevel isolation) {
@@ -237,7 +237,7 @@ class PreloadedLogOracleTest {
     OffsetResolution found = resolver.resolveOffset(log, offset, isolation, NONE);
     assertThat(BruteForce.comparable(found)).isEqualTo(oracle.resolveOffset(offset, isolation));
     assertThat(found.origin()).isEqualTo(Origin.MEMORY);
-    assertThat(resolver.unread(log, offset, isolation, NONE))
+    assertThat(resolver.summarizeUnread(log, offset, isolation, NONE))
         .isEqualTo(oracle.unread(offset, isolation));
     OffsetRange range =
         new OffsetRange(offset, offset + random.nextLong(random.nextBoolean() ? 3 : nextOffset));
@@ -248,7 +248,7 @@ class PreloadedLogOracleTest {
             .toArray();
     assertThat(resolver.countRecords(log, range, isolation, NONE)).isEqualTo(times.length);
     long[] timed = LongStream.of(times).filter(ms -> ms >= 0).sorted().toArray();
-    assertThat(resolver.times(log, range, isolation, NONE))
+    assertThat(resolver.summarizeTimestamps(log, range, isolation, NONE))
         .isEqualTo(new RecordTimes(times.length, timed.length, timed.length == 0 ? -1 : timed[0]));
   }
 
@@ -304,7 +304,7 @@ class PreloadedLogOracleTest {
         new WrittenLog(directory).write("0:10 1:20 || 2:50 3:30 4:40 || 5:60 6:70").load()) {
       Files.delete(directory.resolve("%020d.log".formatted(0)));
       Files.delete(directory.resolve("%020d.log".formatted(5)));
-      loaded.log().segment(1).slot().drop();
+      loaded.log().segment(1).slot().evict();
       WindowResolution spanningWindow =
           resolver.resolveWindow(loaded.log(), new TimeWindow(15, 65), READ_UNCOMMITTED, NONE);
       assertThat(spanningWindow.recordCount()).isEqualTo(5);

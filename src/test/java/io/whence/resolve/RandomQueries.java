@@ -235,7 +235,8 @@ final class RandomQueries {
 
   private void checkUnread(long fromOffset, IsolationLevel isolation) {
     queryCount++;
-    UnreadRecords actual = resolver.unread(snapshot, fromOffset, isolation, Cancellation.NONE);
+    UnreadRecords actual =
+        resolver.summarizeUnread(snapshot, fromOffset, isolation, Cancellation.NONE);
     UnreadRecords expected = oracle.unread(fromOffset, isolation);
     if (!actual.equals(expected)) {
       throw new AssertionError(

@@ -31,7 +31,7 @@ class RecordCountTest {
   @BeforeEach
   void load() {
     log = new WrittenLog(directory).write("0:10 1:20 | 2:90 3:40 || 4:50 6:-1 | 7:80").load();
-    log.log().views().forEach(view -> view.slot().drop());
+    log.log().views().forEach(view -> view.slot().evict());
   }
 
   @AfterEach
@@ -65,7 +65,8 @@ class RecordCountTest {
   void summarizeUnreadRecords_readsOnlyTheBlockWithTheFirstRecord() throws IOException {
     delete(4);
 
-    UnreadRecords unread = resolver.unread(log.log(), 1, READ_COMMITTED, Cancellation.NONE);
+    UnreadRecords unread =
+        resolver.summarizeUnread(log.log(), 1, READ_COMMITTED, Cancellation.NONE);
 
     assertThat(unread.recordCount()).isEqualTo(6);
     assertThat(unread.firstRecord()).hasValueSatisfying(r -> assertThat(r.offset()).isEqualTo(1));
@@ -77,7 +78,7 @@ class RecordCountTest {
     delete(0);
     delete(4);
 
-    assertThat(resolver.unread(log.log(), 8, READ_UNCOMMITTED, Cancellation.NONE))
+    assertThat(resolver.summarizeUnread(log.log(), 8, READ_UNCOMMITTED, Cancellation.NONE))
         .isEqualTo(UnreadRecords.NONE);
   }
 

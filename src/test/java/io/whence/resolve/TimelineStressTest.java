@@ -105,7 +105,7 @@ class TimelineStressTest {
     tasks.add(pool.submit(repeatUntilDone(() -> append(source, new Random(SEED)))));
     Random trimRandom = new Random(SEED + 1);
     repeatEvery(40, () -> trim(source, trimRandom));
-    repeatEvery(2, () -> preload.loadNext(Long.MAX_VALUE));
+    repeatEvery(2, () -> preload.runPass(Long.MAX_VALUE));
     for (int reader = 0; reader < 2; reader++) {
       Random random = new Random(SEED + 2 + reader);
       tasks.add(pool.submit(repeatUntilDone(() -> query(source, random))));

@@ -38,7 +38,7 @@ class TimestampSurveyTest {
               .isEqualTo(expected);
           unusual.addAndGet(0, expected.future().count() > 0 ? 1 : 0);
           unusual.addAndGet(1, expected.missing().count() > 0 ? 1 : 0);
-          unusual.addAndGet(2, expected.disordered().count() > 0 ? 1 : 0);
+          unusual.addAndGet(2, expected.outOfOrder().count() > 0 ? 1 : 0);
           return 1;
         });
     assertThat(IntStream.range(0, 3).map(unusual::get)).allMatch(count -> count > 0);
@@ -101,10 +101,10 @@ class TimestampSurveyTest {
   void outOfOrderTimestampsAcrossSegments_areReported() {
     try (var loaded = new WrittenLog(directory).write("0:10 1:70 || 2:20 3:80 || 4:75").load()) {
       TimestampSurvey survey = resolver.surveyTimestamps(loaded.log(), NOW_MS, Cancellation.NONE);
-      assertThat(survey.disordered().count()).isEqualTo(2);
-      assertThat(survey.disordered().first().orElseThrow().offset()).isEqualTo(2);
-      assertThat(survey.disordered().last().orElseThrow().timestampMs()).isEqualTo(75);
-      assertThat(survey.maxDisorderMs()).isEqualTo(50);
+      assertThat(survey.outOfOrder().count()).isEqualTo(2);
+      assertThat(survey.outOfOrder().first().orElseThrow().offset()).isEqualTo(2);
+      assertThat(survey.outOfOrder().last().orElseThrow().timestampMs()).isEqualTo(75);
+      assertThat(survey.maxOutOfOrderMs()).isEqualTo(50);
     }
   }
 }

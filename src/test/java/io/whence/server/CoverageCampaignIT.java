@@ -90,7 +90,8 @@ class CoverageCampaignIT {
   }
 
   @Test
-  void lookupsOnPartlyIndexedTopic_serverKilledRepeatedly_areCorrectOrFlaggedAsInexact() throws Exception {
+  void lookupsOnPartlyIndexedTopic_serverKilledRepeatedly_areCorrectOrFlaggedAsInexact()
+      throws Exception {
     // Transaction markers have the current time, so ListOffsets can return a marker's offset
     // instead of the offset of one of these older records.
     try (OverlappingTransactions traffic = newTopic("old", Duration.ofDays(-2))) {

@@ -1,7 +1,7 @@
 package io.whence.server;
 
 import io.whence.app.SourceLifecycle;
-import io.whence.app.SourcePlan;
+import io.whence.app.SourceLifecycleFactory;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.local.EmbeddedGroupOffsets;
 import io.whence.commit.local.GroupOptions;
@@ -19,10 +19,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link SourcePlan} with one embedded source in a temporary directory. */
+/** A {@link SourceLifecycleFactory} with one embedded source in a temporary directory. */
 @Alternative
 @Singleton
-class FakePlan implements SourcePlan {
+class FakePlan implements SourceLifecycleFactory {
   private static final Duration RETENTION = Duration.ofDays(7);
 
   private final TemporaryEmbedded embedded = new TemporaryEmbedded();

@@ -31,7 +31,8 @@ class KafkaLateProcessIT {
   private static final int RECORDS = 10;
 
   @Test
-  void bootstrapHostResolvesOnlyAfterStartup_serverConnectsAndReplicatesFromLogEnd() throws Exception {
+  void bootstrapHostResolvesOnlyAfterStartup_serverConnectsAndReplicatesFromLogEnd()
+      throws Exception {
     Path directory = Directories.temporary("whence-late");
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
     try (KafkaBroker broker = KafkaBroker.start(Map.of())) {

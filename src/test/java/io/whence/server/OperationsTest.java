@@ -169,7 +169,7 @@ class OperationsTest {
   /** The tests of {@link io.whence.ops} check that the document matches the code's definitions. */
   @Test
   void exportedMetricNamesAndLabels_matchTheDocumentation() throws Exception {
-    metrics.ended("ResolveTimestamp", "OK", 1);
+    metrics.recordCompletedCall("ResolveTimestamp", "OK", 1);
     metrics.onLookups("ResolveTimestamp", "memory", 1);
     metrics.onResults("ResolveTimestamp", "none", "found", 1);
     metrics.onPartitions("ResolveTimestamp", 1);
@@ -181,7 +181,7 @@ class OperationsTest {
     logMetrics.trimmed(PARTITION, 1, "trim");
     logMetrics.retentionBlocked(PARTITION, 0, 1);
     logMetrics.warned(PARTITION, "a test");
-    groupMetrics.warned("embedded", "a test");
+    groupMetrics.recordWarning("embedded", "a test");
     registerKafkaMetrics();
     peerMetrics.onUnreachable("prod", 0);
     String scraped = get(prometheus).body();
@@ -234,7 +234,7 @@ class OperationsTest {
 
   /** Registers the metrics of a Kafka source. */
   private void registerKafkaMetrics() {
-    KafkaEvents events = kafkaMetrics.events("prod");
+    KafkaEvents events = kafkaMetrics.replicationListener("prod");
     events.fetchSent("prod-0", 1);
     events.membershipChanged("group", List.of());
     Cluster empty =
@@ -244,19 +244,20 @@ class OperationsTest {
                 new Class<?>[] {Cluster.class},
                 (proxy, method, args) ->
                     method.getReturnType() == List.class ? List.of() : Optional.empty());
-    Runnable unusedRemoval = kafkaMetrics.watchCluster("prod", empty, 2);
+    Runnable unusedRemoval = kafkaMetrics.registerClusterGauges("prod", empty, 2);
     events.partitionFailed(
         "prod-0", PARTITION, new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "a test"));
     Runnable unused =
-        kafkaMetrics.watch("prod", () -> true, () -> SourceHealth.of(State.READY, ""));
-    Runnable unusedDownloads = kafkaMetrics.watchDownloads("prod", Map::of);
+        kafkaMetrics.registerPartitionGauges(
+            "prod", () -> true, () -> SourceHealth.of(State.READY, ""));
+    Runnable unusedDownloads = kafkaMetrics.registerDownloadGauges("prod", Map::of);
     // A lag gauge is exported only while its value is known, so every value is set.
     OptionalLong ms = OptionalLong.of(1);
     LagForecast forecast = new LagForecast(LagTrend.CATCHING_UP, ms, ms, ms);
     TopicLag lag = new TopicLag("g", "orders", 1, 1, 1, forecast, new TopicLag.Assignment(2, 1, 1));
     LagPollResult poll = new LagPollResult(List.of(lag), 0, 0, "");
-    kafkaMetrics.lags("prod", 10, LagGauges.Selection.RECORD_TIME).update(poll, 1);
-    kafkaMetrics.lags("events", 10, LagGauges.Selection.EVENT_TIME).update(poll, 1);
+    kafkaMetrics.registerLagGauges("prod", 10, LagGauges.Selection.RECORD_TIME).update(poll, 1);
+    kafkaMetrics.registerLagGauges("events", 10, LagGauges.Selection.EVENT_TIME).update(poll, 1);
   }
 
   private static Set<String> names(String text, String pattern) {

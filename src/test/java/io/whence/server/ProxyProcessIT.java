@@ -123,7 +123,8 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void cancelledAndTimedOutCallsThroughProxy_doNotAffectOtherCalls(HttpProxy.Kind kind) throws Exception {
+  void cancelledAndTimedOutCallsThroughProxy_doNotAffectOtherCalls(HttpProxy.Kind kind)
+      throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       ResolverServiceGrpc.ResolverServiceStub stub = ResolverServiceGrpc.newStub(client.channel);
@@ -158,7 +159,8 @@ class ProxyProcessIT {
    */
   @ParameterizedTest
   @EnumSource
-  void manyCallsWithShortDeadlinesThroughProxy_doNotAffectOtherCalls(HttpProxy.Kind kind) throws Exception {
+  void manyCallsWithShortDeadlinesThroughProxy_doNotAffectOtherCalls(HttpProxy.Kind kind)
+      throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       ResolverServiceGrpc.ResolverServiceStub stub = ResolverServiceGrpc.newStub(client.channel);

@@ -83,7 +83,8 @@ class StopBusyProcessIT {
   }
 
   @Test
-  void sigtermWithOpenStreamsAndWatchesWhileKafkaIsDown_exitsCleanlyWithinShutdownTimeout() throws Exception {
+  void sigtermWithOpenStreamsAndWatchesWhileKafkaIsDown_exitsCleanlyWithinShutdownTimeout()
+      throws Exception {
     try (ServerProcess server = start();
         Client client = server.clientWithoutHealthWait()) {
       client.log.createTopic(

@@ -71,8 +71,8 @@ class TopicChangesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"earliest", "ondemand", "never"})
-  void lookupAfterTopicIsRecreated_returnsOnlyNewOffsetsWithoutWaitingForMetadataRefresh(String source)
-      throws Exception {
+  void lookupAfterTopicIsRecreated_returnsOnlyNewOffsetsWithoutWaitingForMetadataRefresh(
+      String source) throws Exception {
     String topic = "recreated-" + source;
     KafkaTopics.create(admin, topic, 1);
     produce(topic, 0, 1000, TARGET_MS - 900);

@@ -29,8 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BrokerComparisonIT {
 
   @Test
-  void brokerListOffsets_differsFromBruteForceSearchOnlyForKnownReasons(
-      @TempDir Path directory) {
+  void brokerListOffsets_differsFromBruteForceSearchOnlyForKnownReasons(@TempDir Path directory) {
     assertThat(causes("transactions", directory))
         .contains(CONTROL_MARKER, ABORTED_RECORD)
         .doesNotContain(UNEXPLAINED);
@@ -41,7 +40,8 @@ class BrokerComparisonIT {
   }
 
   @Test
-  void deliberatelyWrongLookupResult_isReportedAsUnexplainedDifferenceFromBroker(@TempDir Path directory) {
+  void deliberatelyWrongLookupResult_isReportedAsUnexplainedDifferenceFromBroker(
+      @TempDir Path directory) {
     Path logDir = Fixtures.unpack("disordered", directory);
     TopicPartition partition = new TopicPartition("jitter", 0);
     try (KafkaBroker broker = BrokerOnCopiedLogs.start(logDir, Map.of());

@@ -63,7 +63,7 @@ public final class BruteForce {
         result.record(),
         result.boundaryOffset(),
         result.bounds(),
-        result.startCut(),
+        result.affectedByDeletion(),
         Origin.LOG_SCAN);
   }
 
@@ -77,7 +77,7 @@ public final class BruteForce {
         result.firstRecord(),
         result.lastRecord(),
         result.bounds(),
-        result.startCut(),
+        result.affectedByDeletion(),
         Origin.LOG_SCAN);
   }
 
@@ -88,7 +88,7 @@ public final class BruteForce {
         result.exact(),
         result.record(),
         result.bounds(),
-        result.startCut(),
+        result.belowLogStart(),
         Origin.LOG_SCAN);
   }
 

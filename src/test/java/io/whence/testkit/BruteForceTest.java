@@ -64,7 +64,7 @@ class BruteForceTest {
     assertThat(result.offset()).isEqualTo(offset);
     assertThat(recordOffset(result)).isEqualTo(offset);
     assertThat(result.boundaryOffset()).isZero();
-    assertThat(result.startCut()).isFalse();
+    assertThat(result.affectedByDeletion()).isFalse();
   }
 
   @Test
@@ -83,9 +83,9 @@ class BruteForceTest {
     Resolution result = log.resolve(new AtOrAfter(102), READ_UNCOMMITTED);
 
     assertThat(result.offset()).isEqualTo(5);
-    assertThat(result.startCut()).isTrue();
-    assertThat(log.resolve(new AtOrAfter(106), READ_UNCOMMITTED).startCut()).isFalse();
-    assertThat(log.resolve(new AtOrAfter(110), READ_UNCOMMITTED).startCut()).isFalse();
+    assertThat(result.affectedByDeletion()).isTrue();
+    assertThat(log.resolve(new AtOrAfter(106), READ_UNCOMMITTED).affectedByDeletion()).isFalse();
+    assertThat(log.resolve(new AtOrAfter(110), READ_UNCOMMITTED).affectedByDeletion()).isFalse();
   }
 
   @Test
@@ -140,8 +140,8 @@ class BruteForceTest {
     Resolution result = log.resolve(new AtOrBefore(9), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(Outcome.BEFORE_START);
-    assertThat(result.startCut()).isTrue();
-    assertThat(log.resolve(new AtOrBefore(10), READ_UNCOMMITTED).startCut()).isFalse();
+    assertThat(result.affectedByDeletion()).isTrue();
+    assertThat(log.resolve(new AtOrBefore(10), READ_UNCOMMITTED).affectedByDeletion()).isFalse();
   }
 
   @Test
@@ -176,7 +176,7 @@ class BruteForceTest {
 
     assertThat(result.offset()).isEqualTo(5);
     assertThat(recordOffset(result)).isEqualTo(6);
-    assertThat(result.startCut()).isTrue();
+    assertThat(result.affectedByDeletion()).isTrue();
   }
 
   @Test
@@ -196,12 +196,12 @@ class BruteForceTest {
 
     assertThat(log.resolve(new Earliest(), READ_UNCOMMITTED).offset()).isEqualTo(7);
     assertThat(log.resolve(new Latest(), READ_UNCOMMITTED).offset()).isEqualTo(7);
-    assertThat(log.resolve(new MaxTimestamp(), READ_UNCOMMITTED).startCut()).isFalse();
+    assertThat(log.resolve(new MaxTimestamp(), READ_UNCOMMITTED).affectedByDeletion()).isFalse();
     for (Position position : timePositions(0)) {
       Resolution result = log.resolve(position, READ_UNCOMMITTED);
       assertThat(result.outcome()).isEqualTo(Outcome.EMPTY);
       assertThat(result.boundaryOffset()).isEqualTo(position instanceof AllAfter ? 7 : 0);
-      assertThat(result.startCut()).isEqualTo(!(position instanceof MaxTimestamp));
+      assertThat(result.affectedByDeletion()).isEqualTo(!(position instanceof MaxTimestamp));
     }
   }
 
@@ -247,7 +247,7 @@ class BruteForceTest {
         log("3:10 4:20", 3, 5, 5).resolveWindow(new TimeWindow(from, to), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(outcome);
-    assertThat(result.startCut()).isEqualTo(startCut);
+    assertThat(result.affectedByDeletion()).isEqualTo(startCut);
   }
 
   @ParameterizedTest
@@ -265,7 +265,7 @@ class BruteForceTest {
     assertThat(result.outcome()).isEqualTo(outcome);
     assertThat(result.record() == null ? -1 : result.record().offset()).isEqualTo(record);
     assertThat(result.exact()).isEqualTo(exact);
-    assertThat(result.startCut()).isEqualTo(startCut);
+    assertThat(result.belowLogStart()).isEqualTo(startCut);
   }
 
   @Test

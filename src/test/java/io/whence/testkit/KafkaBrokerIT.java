@@ -59,8 +59,8 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void brokerStartedOnCopiedLogDirectory_returnsEndOffsetsOfCopiedPartitions(@TempDir Path directory)
-      throws InterruptedException, ExecutionException, TimeoutException {
+  void brokerStartedOnCopiedLogDirectory_returnsEndOffsetsOfCopiedPartitions(
+      @TempDir Path directory) throws InterruptedException, ExecutionException, TimeoutException {
     Path logDir = Fixtures.unpack("disordered", directory);
     Fixture fixture = Fixtures.load("disordered");
     try (KafkaBroker broker = BrokerOnCopiedLogs.start(logDir, Map.of());
@@ -77,8 +77,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void dumpLogTool_printsRecordsAndTransactionMarkers(@TempDir Path directory)
-      throws IOException {
+  void dumpLogTool_printsRecordsAndTransactionMarkers(@TempDir Path directory) throws IOException {
     Path partition = Fixtures.unpack("transactions", directory).resolve("tx-1");
 
     String dump;

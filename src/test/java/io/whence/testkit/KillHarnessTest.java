@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 class KillHarnessTest {
 
   @Test
-  void childProcessKilledAtRandomTime_everyLineItPrintedIsAlsoInItsOutputFile(@TempDir Path directory)
-      throws IOException {
+  void childProcessKilledAtRandomTime_everyLineItPrintedIsAlsoInItsOutputFile(
+      @TempDir Path directory) throws IOException {
     long seed = System.nanoTime();
     System.out.println("seed " + seed);
     Random random = new Random(seed);

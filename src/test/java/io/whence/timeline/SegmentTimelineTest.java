@@ -188,7 +188,7 @@ class SegmentTimelineTest {
     assertHit(timeline.first(hit), hit, records.isEmpty() ? null : records.get(0));
     TestRecord max =
         records.stream().filter(r -> r.ms() >= 0 && r.ms() == largest).findFirst().orElse(null);
-    assertHit(timeline.firstOfLargest(hit), hit, max);
+    assertHit(timeline.firstWithMaxTimestamp(hit), hit, max);
     for (int i = 0; i < 40; i++) {
       checkTime(timeline, records, time(records, random));
     }
@@ -237,7 +237,7 @@ class SegmentTimelineTest {
     timeline.tally(start, end, plain);
     LongSummaryStatistics timed = LongStream.of(times).filter(ms -> ms >= 0).summaryStatistics();
     assertThat(plain.recordCount()).isEqualTo(times.length);
-    assertThat(plain.timedCount()).isEqualTo(timed.getCount());
+    assertThat(plain.timestampedCount()).isEqualTo(timed.getCount());
     assertThat(plain.minMs()).isEqualTo(timed.getMin());
     if (end == Long.MAX_VALUE) {
       assertThat(plain.maxMs()).isEqualTo(Math.max(-1, timed.getMax()));

@@ -194,7 +194,7 @@ public final class FollowedAppends {
           1_700_000_000_000L + record - (jitterMs == 0 ? 0 : random.nextInt(jitterMs));
       records.add(new SourceRecord(timestampMs, null, payload(record, random), List.of()));
     }
-    return RecordBatchBuilder.createTime(records, codec, -1);
+    return RecordBatchBuilder.buildWithCreateTime(records, codec, -1);
   }
 
   private static byte[] payload(int number, Random random) {

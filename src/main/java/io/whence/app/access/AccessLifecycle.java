@@ -31,7 +31,9 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Creates the server's access control. If no policy file is configured, this class does not load the YAML parser, and does not start a thread until a denied request has to be written to the audit log.
+ * Creates the server's access control. If no policy file is configured, this class does not load
+ * the YAML parser, and does not start a thread until a denied request has to be written to the
+ * audit log.
  */
 @Singleton
 class AccessLifecycle {
@@ -48,11 +50,12 @@ class AccessLifecycle {
   @Singleton
   AccessControl accessControl(CheckedConfig config, InstantSource clock, AccessMetrics metrics) {
     AccessConfig access = config.values().access();
-    PolicyFile policy = access.policy().isPresent() ? watch(access.policy().get(), clock) : null;
-    metrics.watch(
+    PolicyFile policy =
+        access.policy().isPresent() ? loadAndWatchPolicy(access.policy().get(), clock) : null;
+    metrics.registerGauges(
         () -> policy != null && policy.isFailing(),
         () -> policy == null ? 0 : policy.get().failingIssuers());
-    warnIfExposed(config.values().grpc(), access);
+    warnIfInsecure(config.values().grpc(), access);
     return new AccessControl(
         policy,
         access.readOnly(),
@@ -79,7 +82,7 @@ class AccessLifecycle {
     }
   }
 
-  private PolicyFile watch(Path path, InstantSource clock) {
+  private PolicyFile loadAndWatchPolicy(Path path, InstantSource clock) {
     ExecutorService verifier = boundedPool("whence-tokens", VERIFIER_THREADS, MAX_QUEUED_TOKENS);
     PeriodicThread reloader = new PeriodicThread(new NamedThreads("whence-policy"));
     executors.addAll(List.of(verifier, reloader));
@@ -103,20 +106,23 @@ class AccessLifecycle {
         new NamedThreads(name));
   }
 
-  private static void warnIfExposed(GrpcConfig grpc, AccessConfig access) {
-    exposure(grpc.host(), access.policy().isPresent(), grpc.tls().certificate().isPresent())
+  private static void warnIfInsecure(GrpcConfig grpc, AccessConfig access) {
+    insecureListenerWarning(
+            grpc.host(), access.policy().isPresent(), grpc.tls().certificate().isPresent())
         .ifPresent(LOG::warn);
   }
 
   /** Returns a warning if other machines can reach a server that lacks a policy or TLS. */
-  static Optional<String> exposure(String host, boolean hasPolicy, boolean hasTls) {
+  static Optional<String> insecureListenerWarning(String host, boolean hasPolicy, boolean hasTls) {
     InetAddress address = new InetSocketAddress(host, 0).getAddress();
     if ((address != null && address.isLoopbackAddress()) || (hasPolicy && hasTls)) {
       return Optional.empty();
     }
     return Optional.of(
         hasPolicy
-            ? "access tokens are sent to " + host + " unencrypted; enable TLS unless a sidecar provides it"
+            ? "access tokens are sent to "
+                + host
+                + " unencrypted; enable TLS unless a sidecar provides it"
             : "no access policy: every client that connects to "
                 + host
                 + " can access all topics and groups; restrict it with --policy FILE");

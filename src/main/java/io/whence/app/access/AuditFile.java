@@ -57,7 +57,9 @@ final class AuditFile implements Consumer<String> {
       failing = false;
     } catch (IOException e) {
       if (!failing) {
-        LOG.errorf("cannot write the audit file; writing audit events to the server log instead: %s", e.getMessage());
+        LOG.errorf(
+            "cannot write the audit file; writing audit events to the server log instead: %s",
+            e.getMessage());
       }
       failing = true;
       onWriteFailure.accept(line);

@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Holds the last valid version of the access policy file. This class detects changes by comparing contents rather
- * than modification times, because Kubernetes updates a mounted file by swapping a symlink. Only
- * one thread may call {@link #reload}; the other methods are thread-safe.
+ * Holds the last valid version of the access policy file. This class detects changes by comparing
+ * contents rather than modification times, because Kubernetes updates a mounted file by swapping a
+ * symlink. Only one thread may call {@link #reload}; the other methods are thread-safe.
  */
 final class PolicyFile implements Supplier<Authenticator> {
   private static final Logger LOG = Logger.getLogger("io.whence.access");
@@ -46,7 +46,7 @@ final class PolicyFile implements Supplier<Authenticator> {
     try {
       byte[] latest = PolicyParser.read(path);
       if (!Arrays.equals(latest, contents) || isFailing()) {
-        current = current.with(parse(latest, path));
+        current = current.withPolicy(parse(latest, path));
         contents = latest;
         lastProblem = "";
         LOG.infof("policy reloaded: file=%s", path);
@@ -61,7 +61,9 @@ final class PolicyFile implements Supplier<Authenticator> {
     current.refreshKeys();
   }
 
-  /** Returns whether the last reload failed, in which case the previous valid policy still applies. */
+  /**
+   * Returns whether the last reload failed, in which case the previous valid policy still applies.
+   */
   boolean isFailing() {
     return !lastProblem.isEmpty();
   }

@@ -17,12 +17,13 @@ final class BooleanChecks {
    * The accepted spellings of false. Without this check, SmallRye Config would silently read a typo
    * such as "ture" as false.
    */
-  private static final Set<String> FALSE = Set.of("false", "no", "n", "off", "0");
+  private static final Set<String> FALSE_SPELLINGS = Set.of("false", "no", "n", "off", "0");
 
   private BooleanChecks() {}
 
   /**
-   * Returns an error message for each invalid setting, starting with the setting's key. {@code rawConfig} provides the values as unconverted strings.
+   * Returns an error message for each invalid setting, starting with the setting's key. {@code
+   * rawConfig} provides the values as unconverted strings.
    */
   static List<String> problems(SmallRyeConfig rawConfig, WhenceConfig values) {
     return ConfigMappings.getProperties(ConfigClass.configClass(WhenceConfig.class))
@@ -49,7 +50,7 @@ final class BooleanChecks {
 
   private static Optional<String> problem(SmallRyeConfig rawConfig, String key) {
     return Optional.ofNullable(rawConfig.getConfigValue(key).getValue())
-        .filter(value -> !FALSE.contains(value.toLowerCase(Locale.ROOT)))
+        .filter(value -> !FALSE_SPELLINGS.contains(value.toLowerCase(Locale.ROOT)))
         .filter(value -> !Boolean.TRUE.equals(rawConfig.convert(value, Boolean.class)))
         .map(value -> key + ": '" + value + "' is neither true nor false");
   }

@@ -9,7 +9,9 @@ import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
 
 /**
- * The validated settings. Beans inject this instead of {@link WhenceConfig}, so that startup fails with an error that names the invalid setting, before the value can cause a less obvious failure elsewhere. Immutable.
+ * The validated settings. Beans inject this instead of {@link WhenceConfig}, so that startup fails
+ * with an error that names the invalid setting, before the value can cause a less obvious failure
+ * elsewhere. Immutable.
  */
 @Singleton
 public class CheckedConfig {
@@ -19,7 +21,7 @@ public class CheckedConfig {
     List<String> problems =
         new ArrayList<>(BooleanChecks.problems(rawConfig.unwrap(SmallRyeConfig.class), values));
     problems.addAll(ConfigChecks.problems(values));
-    emptyPolicy(values, rawConfig).ifPresent(problems::add);
+    emptyPolicyProblem(values, rawConfig).ifPresent(problems::add);
     if (!problems.isEmpty()) {
       throw StartupFailure.of(String.join("; ", problems));
     }
@@ -30,10 +32,10 @@ public class CheckedConfig {
   }
 
   /**
-   * Returns an error message if the access policy setting is present but empty. SmallRye Config treats an empty value as unset, which would
-   * silently disable access control.
+   * Returns an error message if the access policy setting is present but empty. SmallRye Config
+   * treats an empty value as unset, which would silently disable access control.
    */
-  static Optional<String> emptyPolicy(WhenceConfig values, Config rawConfig) {
+  static Optional<String> emptyPolicyProblem(WhenceConfig values, Config rawConfig) {
     String key = "whence.access.policy";
     return values.access().policy().isEmpty() && rawConfig.getConfigValue(key).getRawValue() != null
         ? Optional.of(key + ": is empty; specify a policy file or remove the setting")

@@ -6,7 +6,10 @@ import java.util.Optional;
 
 /** Membership in a Whence cluster. It applies to every Kafka source. */
 public interface ClusterConfig {
-  /** Cluster name. Nodes with the same cluster name divide the Kafka partitions among themselves. Default: no cluster. */
+  /**
+   * Cluster name. Nodes with the same cluster name divide the Kafka partitions among themselves.
+   * Default: no cluster.
+   */
   Optional<String> name();
 
   /**
@@ -16,8 +19,8 @@ public interface ClusterConfig {
   Optional<String> stateTopic();
 
   /**
-   * Unique node ID, which determines the partitions assigned to this node. Keep it the same across restarts. Default: the
-   * advertised address.
+   * Unique node ID, which determines the partitions assigned to this node. Keep it the same across
+   * restarts. Default: the advertised address.
    */
   Optional<String> nodeId();
 
@@ -35,7 +38,8 @@ public interface ClusterConfig {
   int replicationFactor();
 
   /**
-   * Time without heartbeats after which Kafka's group coordinator removes a node from the Whence cluster. Brokers accept 6s to 30m by default.
+   * Time without heartbeats after which Kafka's group coordinator removes a node from the Whence
+   * cluster. Brokers accept 6s to 30m by default.
    */
   @WithDefault("10s")
   Duration sessionTimeout();

@@ -19,8 +19,8 @@ public final class ClusterSettings {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
   /**
-   * The name of the topic that stores the cluster's state must contain "whence", so that a wrong setting cannot make Whence write to an
-   * application's topic.
+   * The name of the topic that stores the cluster's state must contain "whence", so that a wrong
+   * setting cannot make Whence write to an application's topic.
    */
   private static final Pattern STATE_TOPIC = Pattern.compile("(?=.*whence)[A-Za-z0-9._-]{1,249}");
 
@@ -102,7 +102,7 @@ public final class ClusterSettings {
               "whence.cluster.name: required by the other cluster settings; add --cluster NAME")
           : List.of();
     }
-    return problemsInCluster(config, cluster);
+    return problemsWhenClusterEnabled(config, cluster);
   }
 
   private static boolean hasOtherSettings(ClusterConfig cluster) {
@@ -110,7 +110,8 @@ public final class ClusterSettings {
         .anyMatch(Optional::isPresent);
   }
 
-  private static List<String> problemsInCluster(WhenceConfig config, ClusterConfig cluster) {
+  private static List<String> problemsWhenClusterEnabled(
+      WhenceConfig config, ClusterConfig cluster) {
     Optional<String> address = address(config);
     String labelFormatHint = ": use 1 to 255 letters, digits and . _ : [ ] -";
     return Stream.of(

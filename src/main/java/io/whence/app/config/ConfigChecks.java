@@ -32,78 +32,79 @@ final class ConfigChecks {
   /** Returns an error message for each invalid setting, starting with the setting's key. */
   static List<String> problems(WhenceConfig config) {
     ConfigChecks checks = new ConfigChecks();
-    checks.limits(config);
-    checks.groups(config.groups());
-    checks.grpc(config.grpc());
-    checks.http(config.http());
-    checks.traces(config.traces());
+    checks.checkLimits(config);
+    checks.checkGroups(config.groups());
+    checks.checkGrpc(config.grpc());
+    checks.checkHttp(config.http());
+    checks.checkTraces(config.traces());
     checks.problems.addAll(EncryptionChecks.problems(config.grpc(), config.http()));
-    config.archive().forEach(checks::archive);
-    config.kafka().forEach(checks::kafka);
+    config.archive().forEach(checks::checkArchive);
+    config.kafka().forEach(checks::checkKafka);
     checks.problems.addAll(ClusterSettings.problems(config));
     checks.problems.addAll(EventTimeSettings.problems(config.kafka()));
-    checks.distinctNames(config);
+    checks.checkDistinctNames(config);
     checks.requireAnySource(config);
     return List.copyOf(checks.problems);
   }
 
-  private void limits(WhenceConfig config) {
-    positive("whence.limits.partitions-per-call", config.limits().partitionsPerCall());
-    positive("whence.limits.offsets-per-call", config.limits().offsetsPerCall());
-    positive("whence.limits.records-per-append", config.limits().recordsPerAppend());
-    positive("whence.limits.calls-in-flight", config.limits().callsInFlight());
-    positive(
+  private void checkLimits(WhenceConfig config) {
+    checkPositive("whence.limits.partitions-per-call", config.limits().partitionsPerCall());
+    checkPositive("whence.limits.offsets-per-call", config.limits().offsetsPerCall());
+    checkPositive("whence.limits.records-per-append", config.limits().recordsPerAppend());
+    checkPositive("whence.limits.calls-in-flight", config.limits().callsInFlight());
+    checkPositive(
         "whence.limits.calls-in-flight-per-connection",
         config.limits().callsInFlightPerConnection());
-    positive("whence.limits.default-deadline", config.limits().defaultDeadline());
-    positive("whence.limits.stream-stall", config.limits().streamStall());
-    positive("whence.limits.watches", config.limits().watches());
-    positive("whence.limits.watched-partitions", config.limits().watchedPartitions());
-    positive("whence.limits.watch-stall", config.limits().watchStall());
-    positive("whence.workers.threads", config.workers().threads().orElse(1));
-    positive("whence.workers.write-threads", config.workers().writeThreads().orElse(1));
-    positive("whence.workers.queue", config.workers().queue());
-    positive("whence.embedded.flush-threads", config.embedded().flushThreads());
-    positive("whence.embedded.retention-interval", config.embedded().retentionInterval());
-    notNegative("whence.embedded.file-delete-delay", config.embedded().fileDeleteDelay());
-    notNegative("whence.preload.recent", config.preload().recent());
-    notNegative("whence.shutdown.delay", config.shutdown().delay());
-    notNegative("whence.shutdown.grace", config.shutdown().grace());
+    checkPositive("whence.limits.default-deadline", config.limits().defaultDeadline());
+    checkPositive("whence.limits.stream-stall", config.limits().streamStall());
+    checkPositive("whence.limits.watches", config.limits().watches());
+    checkPositive("whence.limits.watched-partitions", config.limits().watchedPartitions());
+    checkPositive("whence.limits.watch-stall", config.limits().watchStall());
+    checkPositive("whence.workers.threads", config.workers().threads().orElse(1));
+    checkPositive("whence.workers.write-threads", config.workers().writeThreads().orElse(1));
+    checkPositive("whence.workers.queue", config.workers().queue());
+    checkPositive("whence.embedded.flush-threads", config.embedded().flushThreads());
+    checkPositive("whence.embedded.retention-interval", config.embedded().retentionInterval());
+    checkNotNegative("whence.embedded.file-delete-delay", config.embedded().fileDeleteDelay());
+    checkNotNegative("whence.preload.recent", config.preload().recent());
+    checkNotNegative("whence.shutdown.delay", config.shutdown().delay());
+    checkNotNegative("whence.shutdown.grace", config.shutdown().grace());
   }
 
-  private void groups(GroupsConfig groups) {
-    positive("whence.groups.retention", groups.retention());
-    positive("whence.groups.expiry-interval", groups.expiryInterval());
-    between("whence.groups.history", 0, MAX_HISTORY, groups.history());
-    positive("whence.groups.request-window", groups.requestWindow());
-    positive("whence.groups.max-requests", groups.maxRequests());
-    positive("whence.groups.plan-ttl", groups.planTtl());
-    between("whence.groups.metadata-max-chars", 0, MAX_METADATA_CHARS, groups.metadataMaxChars());
-    between(
+  private void checkGroups(GroupsConfig groups) {
+    checkPositive("whence.groups.retention", groups.retention());
+    checkPositive("whence.groups.expiry-interval", groups.expiryInterval());
+    checkBetween("whence.groups.history", 0, MAX_HISTORY, groups.history());
+    checkPositive("whence.groups.request-window", groups.requestWindow());
+    checkPositive("whence.groups.max-requests", groups.maxRequests());
+    checkPositive("whence.groups.plan-ttl", groups.planTtl());
+    checkBetween(
+        "whence.groups.metadata-max-chars", 0, MAX_METADATA_CHARS, groups.metadataMaxChars());
+    checkBetween(
         "whence.groups.segment-bytes",
         MIN_SEGMENT_BYTES,
         Integer.MAX_VALUE,
         groups.segmentBytes().asLongValue());
-    positive("whence.groups.compaction-interval", groups.compactionInterval());
+    checkPositive("whence.groups.compaction-interval", groups.compactionInterval());
   }
 
-  private void grpc(GrpcConfig grpc) {
-    port("whence.grpc.port", grpc.port());
-    size("whence.grpc.max-inbound-message-size", grpc.maxInboundMessageSize());
-    size("whence.grpc.max-inbound-metadata-size", grpc.maxInboundMetadataSize());
-    size("whence.grpc.flow-control-window", grpc.flowControlWindow());
-    positive("whence.grpc.tls.reload", grpc.tls().reload());
-    positive("whence.grpc.keep-alive-time", grpc.keepAliveTime());
-    positive("whence.grpc.keep-alive-timeout", grpc.keepAliveTimeout());
-    positive("whence.grpc.permit-keep-alive-time", grpc.permitKeepAliveTime());
-    positive("whence.grpc.max-connection-age", grpc.maxConnectionAge());
-    positive("whence.grpc.max-connection-age-grace", grpc.maxConnectionAgeGrace());
-    positive(
+  private void checkGrpc(GrpcConfig grpc) {
+    checkPort("whence.grpc.port", grpc.port());
+    checkSize("whence.grpc.max-inbound-message-size", grpc.maxInboundMessageSize());
+    checkSize("whence.grpc.max-inbound-metadata-size", grpc.maxInboundMetadataSize());
+    checkSize("whence.grpc.flow-control-window", grpc.flowControlWindow());
+    checkPositive("whence.grpc.tls.reload", grpc.tls().reload());
+    checkPositive("whence.grpc.keep-alive-time", grpc.keepAliveTime());
+    checkPositive("whence.grpc.keep-alive-timeout", grpc.keepAliveTimeout());
+    checkPositive("whence.grpc.permit-keep-alive-time", grpc.permitKeepAliveTime());
+    checkPositive("whence.grpc.max-connection-age", grpc.maxConnectionAge());
+    checkPositive("whence.grpc.max-connection-age-grace", grpc.maxConnectionAgeGrace());
+    checkPositive(
         "whence.grpc.max-concurrent-calls-per-connection", grpc.maxConcurrentCallsPerConnection());
-    positive("whence.grpc.max-resets-per-connection", grpc.maxResetsPerConnection());
+    checkPositive("whence.grpc.max-resets-per-connection", grpc.maxResetsPerConnection());
   }
 
-  private void traces(TracesConfig traces) {
+  private void checkTraces(TracesConfig traces) {
     traces
         .endpoint()
         .filter(endpoint -> !isHttp(endpoint))
@@ -119,9 +120,9 @@ final class ConfigChecks {
     }
   }
 
-  private void http(HttpConfig http) {
-    port("whence.http.port", http.port());
-    port("whence.http.tls-port", http.tlsPort());
+  private void checkHttp(HttpConfig http) {
+    checkPort("whence.http.port", http.port());
+    checkPort("whence.http.tls-port", http.tlsPort());
     for (String host : http.allowedHosts().orElse(List.of())) {
       if (!host.strip().matches("[\\w.-]+")) {
         problems.add(
@@ -137,46 +138,46 @@ final class ConfigChecks {
         && endpoint.getHost() != null;
   }
 
-  private void archive(String name, WhenceConfig.ArchiveConfig archive) {
+  private void checkArchive(String name, WhenceConfig.ArchiveConfig archive) {
     String key = "whence.archive." + name;
-    sourceName(key, name);
+    checkSourceName(key, name);
     if (archive.dirs().isEmpty()) {
       problems.add(key + ".dirs: specify at least one directory");
     }
-    pattern(key + ".topics", archive.topics().orElse(""));
+    checkPattern(key + ".topics", archive.topics().orElse(""));
   }
 
-  private void kafka(String name, KafkaConfig kafka) {
+  private void checkKafka(String name, KafkaConfig kafka) {
     String key = "whence.kafka." + name;
-    sourceName(key, name);
+    checkSourceName(key, name);
     if (kafka.bootstrap().isEmpty()) {
       problems.add(key + ".bootstrap: specify at least one broker as host:port");
     }
-    pattern(key + ".topics", kafka.topics().orElse(""));
-    pattern(key + ".exclude", kafka.exclude().orElse(""));
-    start(key + ".start", kafka.start());
-    indexLimits(key, kafka);
-    between(key + ".lanes", 1, MAX_FETCHERS, kafka.lanes());
-    positive(key + ".refresh", kafka.refresh());
-    positive(key + ".request-timeout", kafka.requestTimeout());
+    checkPattern(key + ".topics", kafka.topics().orElse(""));
+    checkPattern(key + ".exclude", kafka.exclude().orElse(""));
+    checkStartSetting(key + ".start", kafka.start());
+    checkIndexLimits(key, kafka);
+    checkBetween(key + ".lanes", 1, MAX_FETCHERS, kafka.lanes());
+    checkPositive(key + ".refresh", kafka.refresh());
+    checkPositive(key + ".request-timeout", kafka.requestTimeout());
     if (kafka.requestTimeout().compareTo(MAX_REQUEST_TIMEOUT) > 0) {
       problems.add(key + ".request-timeout: must be at most 1h");
     }
-    positive(key + ".max-staleness", kafka.maxStaleness());
-    notNegative(key + ".lag-interval", kafka.lagInterval());
-    pattern(key + ".lag-groups", kafka.lagGroups().orElse(""));
-    positive(key + ".lag-max-series", kafka.lagMaxSeries());
-    positive(key + ".compaction-check", kafka.compactionCheck());
+    checkPositive(key + ".max-staleness", kafka.maxStaleness());
+    checkNotNegative(key + ".lag-interval", kafka.lagInterval());
+    checkPattern(key + ".lag-groups", kafka.lagGroups().orElse(""));
+    checkPositive(key + ".lag-max-series", kafka.lagMaxSeries());
+    checkPositive(key + ".compaction-check", kafka.compactionCheck());
   }
 
-  private void indexLimits(String key, KafkaConfig kafka) {
+  private void checkIndexLimits(String key, KafkaConfig kafka) {
     if (kafka
         .indexRetention()
         .filter(age -> age.toSeconds() < 1 || age.compareTo(StartSetting.MAX_AGE) > 0)
         .isPresent()) {
       problems.add(key + ".index-retention: must be between 1s and 36500d");
     }
-    positive(key + ".index-after", kafka.indexAfter());
+    checkPositive(key + ".index-after", kafka.indexAfter());
     Duration idle = kafka.indexIdle();
     if (!idle.isZero() && (idle.toSeconds() < 1 || idle.compareTo(StartSetting.MAX_AGE) > 0)) {
       problems.add(key + ".index-idle: must be between 1s and 36500d, or 0");
@@ -196,7 +197,7 @@ final class ConfigChecks {
     }
   }
 
-  private void start(String key, String start) {
+  private void checkStartSetting(String key, String start) {
     try {
       StartSetting.parse(start);
     } catch (IllegalArgumentException e) {
@@ -204,14 +205,14 @@ final class ConfigChecks {
     }
   }
 
-  private void sourceName(String key, String name) {
+  private void checkSourceName(String key, String name) {
     if (!SOURCE_NAME.matcher(name).matches() || name.equals("embedded")) {
       problems.add(
           key + ": a source name may contain only a-z, 0-9 and -, and must not be 'embedded'");
     }
   }
 
-  private void distinctNames(WhenceConfig config) {
+  private void checkDistinctNames(WhenceConfig config) {
     for (String name : config.kafka().keySet()) {
       if (config.archive().containsKey(name)) {
         problems.add("whence.kafka." + name + ": an archive has the same name; rename one of them");
@@ -219,7 +220,7 @@ final class ConfigChecks {
     }
   }
 
-  private void pattern(String key, String pattern) {
+  private void checkPattern(String key, String pattern) {
     try {
       Pattern.compile(pattern);
     } catch (PatternSyntaxException e) {
@@ -235,35 +236,35 @@ final class ConfigChecks {
     }
   }
 
-  private void port(String key, int port) {
-    between(key, 0, MAX_PORT, port);
+  private void checkPort(String key, int port) {
+    checkBetween(key, 0, MAX_PORT, port);
   }
 
-  private void between(String key, long min, long max, long value) {
+  private void checkBetween(String key, long min, long max, long value) {
     if (value < min || value > max) {
       problems.add(key + ": " + value + " is not between " + min + " and " + max);
     }
   }
 
-  private void positive(String key, int value) {
+  private void checkPositive(String key, int value) {
     if (value < 1) {
       problems.add(key + ": " + value + " is not positive");
     }
   }
 
-  private void positive(String key, Duration value) {
+  private void checkPositive(String key, Duration value) {
     if (value.isNegative() || value.isZero()) {
       problems.add(key + ": " + Durations.format(value) + " is not positive");
     }
   }
 
-  private void notNegative(String key, Duration value) {
+  private void checkNotNegative(String key, Duration value) {
     if (value.isNegative()) {
       problems.add(key + ": " + Durations.format(value) + " is negative");
     }
   }
 
-  private void size(String key, MemorySize size) {
+  private void checkSize(String key, MemorySize size) {
     long bytes = size.asLongValue();
     if (bytes < 1 || bytes > Integer.MAX_VALUE) {
       problems.add(key + ": " + bytes + " bytes is not between 1 and " + Integer.MAX_VALUE);

@@ -6,7 +6,10 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Validates the TLS settings, and rejects an unencrypted listener on a non-loopback address unless the configuration explicitly allows plaintext. Not thread-safe. */
+/**
+ * Validates the TLS settings, and rejects an unencrypted listener on a non-loopback address unless
+ * the configuration explicitly allows plaintext. Not thread-safe.
+ */
 final class EncryptionChecks {
   private final List<String> problems = new ArrayList<>();
   private final GrpcConfig grpc;
@@ -20,13 +23,13 @@ final class EncryptionChecks {
   /** Returns an error message for each invalid setting, starting with the setting's key. */
   static List<String> problems(GrpcConfig grpc, HttpConfig http) {
     EncryptionChecks checks = new EncryptionChecks(grpc, http);
-    checks.files(grpc.tls());
-    checks.grpcHost();
-    checks.httpHost();
+    checks.checkTlsSettings(grpc.tls());
+    checks.checkGrpcHost();
+    checks.checkHttpHost();
     return List.copyOf(checks.problems);
   }
 
-  private void files(TlsConfig tls) {
+  private void checkTlsSettings(TlsConfig tls) {
     if (tls.peerName().filter(name -> !InternetDomainName.isValid(name)).isPresent()) {
       problems.add("whence.grpc.tls.peer-name: is not a host name; omit any port or wildcard");
     }
@@ -42,9 +45,9 @@ final class EncryptionChecks {
     }
   }
 
-  private void grpcHost() {
+  private void checkGrpcHost() {
     boolean remoteAccessAllowed = isEncrypted() || grpc.allowPlaintext();
-    if (isReachable("whence.grpc.host", grpc.host()) && !remoteAccessAllowed) {
+    if (isReachableFromOtherMachines("whence.grpc.host", grpc.host()) && !remoteAccessAllowed) {
       problems.add(
           "whence.grpc.host: "
               + grpc.host()
@@ -54,13 +57,14 @@ final class EncryptionChecks {
     }
   }
 
-  private void httpHost() {
+  private void checkHttpHost() {
     if (http.host().isEmpty() && !isEncrypted()) {
       return; // HTTP uses the gRPC host, which has already been checked.
     }
     String host = http.host().orElse(grpc.host());
-    boolean remoteAccessAllowed = http.allowPlaintext() || (http.host().isEmpty() && grpc.allowPlaintext());
-    if (isReachable("whence.http.host", host) && !remoteAccessAllowed) {
+    boolean remoteAccessAllowed =
+        http.allowPlaintext() || (http.host().isEmpty() && grpc.allowPlaintext());
+    if (isReachableFromOtherMachines("whence.http.host", host) && !remoteAccessAllowed) {
       problems.add(
           "whence.http.host: "
               + host
@@ -73,7 +77,7 @@ final class EncryptionChecks {
     return grpc.tls().certificate().isPresent();
   }
 
-  private boolean isReachable(String key, String host) {
+  private boolean isReachableFromOtherMachines(String key, String host) {
     try {
       return !InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException e) {

@@ -21,7 +21,10 @@ public final class EnvironmentChecks {
   private static final Pattern SERVICE_LINK =
       Pattern.compile("WHENCE_SERVICE_(HOST|PORT(_.*)?)|WHENCE_PORT(_[0-9]+_(TCP|UDP)(_.*)?)?");
 
-  /** Variables that the launcher script and the CLI read. They may also be set in the server's environment. */
+  /**
+   * Variables that the launcher script and the CLI read. They may also be set in the server's
+   * environment.
+   */
   private static final Set<String> CLI_VARIABLES =
       Set.of(
           "WHENCE_SERVER",
@@ -38,9 +41,11 @@ public final class EnvironmentChecks {
   private EnvironmentChecks() {}
 
   /**
-   * Returns one error message per unknown environment variable. Quarkus itself detects unknown settings in properties files and system properties.
+   * Returns one error message per unknown environment variable. Quarkus itself detects unknown
+   * settings in properties files and system properties.
    *
-   * <p>A Kafka source or archive whose name contains a dash cannot be defined by environment variables alone, because an underscore in a variable name could stand for a dash or a dot.
+   * <p>A Kafka source or archive whose name contains a dash cannot be defined by environment
+   * variables alone, because an underscore in a variable name could stand for a dash or a dot.
    *
    * @param archives the names of all configured archives
    * @param kafkaSources the names of all configured Kafka sources
@@ -51,14 +56,14 @@ public final class EnvironmentChecks {
         ConfigMappings.getProperties(ConfigClass.configClass(WhenceConfig.class)).keySet().stream()
             .flatMap(key -> expandSourceNames(key, ANY_ARCHIVE, archives))
             .flatMap(key -> expandSourceNames(key, ANY_KAFKA_SOURCE, kafkaSources))
-            .map(EnvironmentChecks::pattern)
+            .map(EnvironmentChecks::variableNamePattern)
             .toList();
     return environment.entrySet().stream()
         .filter(entry -> entry.getKey().startsWith(PREFIX))
         .filter(entry -> !isServiceLink(entry))
         .filter(entry -> !CLI_VARIABLES.contains(entry.getKey()))
         .map(Map.Entry::getKey)
-        .filter(name -> matching(knownVariables, name).findAny().isEmpty())
+        .filter(name -> matchingPatterns(knownVariables, name).findAny().isEmpty())
         .sorted()
         .map(EnvironmentChecks::problem)
         .toList();
@@ -86,11 +91,11 @@ public final class EnvironmentChecks {
         && (!variable.getKey().equals("WHENCE_PORT") || variable.getValue().contains("://"));
   }
 
-  private static Stream<Pattern> matching(List<Pattern> knownVariables, String name) {
+  private static Stream<Pattern> matchingPatterns(List<Pattern> knownVariables, String name) {
     return knownVariables.stream().filter(pattern -> pattern.matcher(name).matches());
   }
 
-  private static Pattern pattern(String property) {
+  private static Pattern variableNamePattern(String property) {
     String upper = property.toUpperCase(Locale.ROOT).replace("[*]", "(_[0-9]+_)?");
     return Pattern.compile(upper.replaceAll("[.-]", "_"));
   }

@@ -13,7 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Validates the event-time settings of Kafka sources and applies their defaults. A source is a named connection to a Kafka cluster. With {@code event-time}, it indexes a time read from each record's key, value or header instead of the record timestamp. */
+/**
+ * Validates the event-time settings of Kafka sources and applies their defaults. A source is a
+ * named connection to a Kafka cluster. With {@code event-time}, it indexes a time read from each
+ * record's key, value or header instead of the record timestamp.
+ */
 public final class EventTimeSettings {
   /**
    * The nodes of a Whence cluster exchange their settings in JoinGroup metadata. A value longer
@@ -44,7 +48,8 @@ public final class EventTimeSettings {
   }
 
   /**
-   * Returns the source name to use in transactional IDs. Returns empty if the bootstrap addresses are not enough to determine which other source connects to the same Kafka cluster.
+   * Returns the source name to use in transactional IDs. Returns empty if the bootstrap addresses
+   * are not enough to determine which other source connects to the same Kafka cluster.
    */
   private static Optional<String> findTransactionalIdSourceName(
       Map<String, KafkaConfig> sources, String name) {
@@ -76,7 +81,10 @@ public final class EventTimeSettings {
   /**
    * Returns the event-time settings as text to append to the value of the {@code start} setting.
    *
-   * <p>A node can join a Whence cluster only if its settings match those of the other nodes, but the comparison skips keys that only one node has. If the event-time settings had their own key, a node running an older release without event-time support could therefore still join. Appending them to {@code start}, which older releases also compare, prevents this.
+   * <p>A node can join a Whence cluster only if its settings match those of the other nodes, but
+   * the comparison skips keys that only one node has. If the event-time settings had their own key,
+   * a node running an older release without event-time support could therefore still join.
+   * Appending them to {@code start}, which older releases also compare, prevents this.
    */
   static String startSettingSuffix(WhenceConfig config, String name, KafkaConfig kafka) {
     return of(kafka)
@@ -93,7 +101,9 @@ public final class EventTimeSettings {
         .orElse("");
   }
 
-  /** Returns an error message for each invalid setting. Each message starts with the setting's key. */
+  /**
+   * Returns an error message for each invalid setting. Each message starts with the setting's key.
+   */
   static List<String> problems(Map<String, KafkaConfig> sources) {
     List<String> problems = new ArrayList<>();
     sources.forEach(

@@ -7,7 +7,8 @@ import java.time.Duration;
 /** Consumer group offsets ({@code whence.groups.*}). */
 public interface GroupsConfig {
   /**
-   * How long an offset is kept after its last commit; positive. If the group had members, the time counts from when the last member left.
+   * How long an offset is kept after its last commit; positive. If the group had members, the time
+   * counts from when the last member left.
    */
   @WithDefault("7d")
   Duration retention();
@@ -39,7 +40,8 @@ public interface GroupsConfig {
   Duration planTtl();
 
   /**
-   * Maximum commit metadata length in UTF-16 characters; 0 to 10922. Kafka allows 32767 bytes, and a character can take three bytes.
+   * Maximum commit metadata length in UTF-16 characters; 0 to 10922. Kafka allows 32767 bytes, and
+   * a character can take three bytes.
    */
   @WithDefault("4096")
   int metadataMaxChars();

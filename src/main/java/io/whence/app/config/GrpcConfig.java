@@ -41,7 +41,8 @@ public interface GrpcConfig {
   Duration keepAliveTimeout();
 
   /**
-   * Minimum interval between a client's keepalive pings. Clients that ping more often are disconnected. Pings are also allowed on idle connections.
+   * Minimum interval between a client's keepalive pings. Clients that ping more often are
+   * disconnected. Pings are also allowed on idle connections.
    */
   @WithDefault("5s")
   Duration permitKeepAliveTime();
@@ -58,7 +59,10 @@ public interface GrpcConfig {
   @WithDefault("1000")
   int maxConcurrentCallsPerConnection();
 
-  /** Call cancellations (HTTP/2 stream resets) allowed per 30 seconds before the connection is closed. */
+  /**
+   * Call cancellations (HTTP/2 stream resets) allowed per 30 seconds before the connection is
+   * closed.
+   */
   @WithDefault("10000")
   int maxResetsPerConnection();
 }

@@ -15,7 +15,11 @@ public enum HttpExposure {
   /** The API was enabled on an address that requires encryption, so the server must not start. */
   NEEDS_TLS;
 
-  /** Determines where the HTTP API and the console are served. {@code httpHost} is the address that the HTTP port actually listens on, which can differ from {@code http.host()} if {@code quarkus.http.host} is set. */
+  /**
+   * Determines where the HTTP API and the console are served. {@code httpHost} is the address that
+   * the HTTP port actually listens on, which can differ from {@code http.host()} if {@code
+   * quarkus.http.host} is set.
+   */
   public static HttpExposure of(GrpcConfig grpc, HttpConfig http, String httpHost) {
     return switch (http.api()) {
       case OFF -> NONE;

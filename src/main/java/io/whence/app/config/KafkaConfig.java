@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The settings of a Kafka source. Whence indexes a Kafka cluster by keeping local replicas of the offsets and timestamps of its partitions. */
+/**
+ * The settings of a Kafka source. Whence indexes a Kafka cluster by keeping local replicas of the
+ * offsets and timestamps of its partitions.
+ */
 public interface KafkaConfig {
   /** Required. Bootstrap brokers as {@code host:port}. */
   List<String> bootstrap();
@@ -22,9 +25,9 @@ public interface KafkaConfig {
   RegistryConfig schemaRegistry();
 
   /**
-   * The record field that holds the time to index instead of the record timestamp: {@code header:NAME}, {@code
-   * value:/pointer} or {@code key:/pointer}, optionally followed by {@code ,unit=UNIT} and {@code
-   * ,zone=ZONE}.
+   * The record field that holds the time to index instead of the record timestamp: {@code
+   * header:NAME}, {@code value:/pointer} or {@code key:/pointer}, optionally followed by {@code
+   * ,unit=UNIT} and {@code ,zone=ZONE}.
    */
   Optional<String> eventTime();
 
@@ -47,10 +50,10 @@ public interface KafkaConfig {
   Optional<String> exclude();
 
   /**
-   * Where indexing starts: {@code earliest}, {@code latest}, an age such as {@code 7d}, {@code on-demand}
-   * (index only the topics and time ranges that are queried; recommended for large clusters) or {@code never}. Moving the start
-   * earlier makes existing replicas fetch the older records (backfill). Queries outside the indexed
-   * range go to the brokers.
+   * Where indexing starts: {@code earliest}, {@code latest}, an age such as {@code 7d}, {@code
+   * on-demand} (index only the topics and time ranges that are queried; recommended for large
+   * clusters) or {@code never}. Moving the start earlier makes existing replicas fetch the older
+   * records (backfill). Queries outside the indexed range go to the brokers.
    */
   @WithDefault(StartSetting.EARLIEST)
   String start();
@@ -62,33 +65,36 @@ public interface KafkaConfig {
   Optional<Duration> indexRetention();
 
   /**
-   * With {@code start=on-demand}, the number of requests for a topic within an hour after which the topic
-   * is indexed; positive.
+   * With {@code start=on-demand}, the number of requests for a topic within an hour after which the
+   * topic is indexed; positive.
    */
   @WithDefault("20")
   int indexAfter();
 
   /**
-   * With {@code start=on-demand}, how long an index is kept after its last query; 1s to 36500d, or 0 for
-   * no limit.
+   * With {@code start=on-demand}, how long an index is kept after its last query; 1s to 36500d, or
+   * 0 for no limit.
    */
   @WithDefault("24h")
   Duration indexIdle();
 
   /**
-   * With {@code start=on-demand}, the maximum bytes of backfill that queries may trigger, per topic and
-   * node.
+   * With {@code start=on-demand}, the maximum bytes of backfill that queries may trigger, per topic
+   * and node.
    */
   @WithDefault("4G")
   MemorySize maxBackfill();
 
   /**
-   * Fetch rate limit in bytes per second, such as {@code 20M}; at least 64K. It is shared by replicas that are catching up, backfill and checks for compacted records. Default: no limit for catching up, and 32M for the other two (8M with {@code start=on-demand}).
+   * Fetch rate limit in bytes per second, such as {@code 20M}; at least 64K. It is shared by
+   * replicas that are catching up, backfill and checks for compacted records. Default: no limit for
+   * catching up, and 32M for the other two (8M with {@code start=on-demand}).
    */
   Optional<MemorySize> bandwidth();
 
   /**
-   * Bytes of unindexed records that one request may read from the brokers; at most 1G. A request can set its own budget instead.
+   * Bytes of unindexed records that one request may read from the brokers; at most 1G. A request
+   * can set its own budget instead.
    */
   @WithDefault("64M")
   MemorySize scanBudget();
@@ -100,7 +106,8 @@ public interface KafkaConfig {
   Optional<Path> dir();
 
   /**
-   * Number of fetchers, called lanes in settings and metrics; 1 to 64. The partitions are divided among the fetchers, and each fetcher has one connection per broker.
+   * Number of fetchers, called lanes in settings and metrics; 1 to 64. The partitions are divided
+   * among the fetchers, and each fetcher has one connection per broker.
    */
   @WithDefault("1")
   int lanes();
@@ -111,7 +118,8 @@ public interface KafkaConfig {
 
   /**
    * Kafka request timeout; positive, at most 1h. A broker is considered unresponsive after a third
-   * of this time (at least 1s). Whence then tries to connect to another broker, and new requests stop waiting for the unresponsive broker.
+   * of this time (at least 1s). Whence then tries to connect to another broker, and new requests
+   * stop waiting for the unresponsive broker.
    */
   @WithDefault("5s")
   Duration requestTimeout();

@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Escapes Kafka config provider references, such as <code>${env:PW}</code>, in the {@code client.*} settings of a Kafka source, so that Kafka's config providers can resolve them. SmallRye Config would otherwise expand this example as the property "env" with the default value "PW".
+ * Escapes Kafka config provider references, such as <code>${env:PW}</code>, in the {@code client.*}
+ * settings of a Kafka source, so that Kafka's config providers can resolve them. SmallRye Config
+ * would otherwise expand this example as the property "env" with the default value "PW".
  */
 @Priority(Priorities.LIBRARY + 290) // Runs before expression expansion, whose priority is 300.
 public final class KafkaProviderReferences implements ConfigSourceInterceptor {

@@ -40,8 +40,8 @@ public interface LimitsConfig {
   Duration streamStall();
 
   /**
-   * Maximum concurrent watches ({@code WatchTimestamp} streaming calls). One connection may use 25% of this
-   * limit. {@code whence.grpc.max-connection-age} limits how long a watch lasts.
+   * Maximum concurrent watches ({@code WatchTimestamp} streaming calls). One connection may use 25%
+   * of this limit. {@code whence.grpc.max-connection-age} limits how long a watch lasts.
    */
   @WithDefault("1000")
   int watches();

@@ -10,14 +10,16 @@ import java.util.Optional;
 public interface PreloadConfig {
   /**
    * Memory budget for time indexes, shared by all sources. The indexes of active segments are
-   * always loaded and count toward the budget; the remaining budget is used for the other segments, newest first.
-   * Default: 25% of the heap.
+   * always loaded and count toward the budget; the remaining budget is used for the other segments,
+   * newest first. Default: 25% of the heap.
    */
   Optional<MemorySize> memory();
 
   /**
-   * When indexes are loaded. With {@code all}, the server is ready once every index that fits in {@code memory} is loaded. With {@code recent}, it is ready once the indexes of recent segments are loaded, and
-   * the rest load in the background. With {@code lazy}, an index is loaded only after the first lookup that needs it.
+   * When indexes are loaded. With {@code all}, the server is ready once every index that fits in
+   * {@code memory} is loaded. With {@code recent}, it is ready once the indexes of recent segments
+   * are loaded, and the rest load in the background. With {@code lazy}, an index is loaded only
+   * after the first lookup that needs it.
    */
   @WithDefault("all")
   Mode mode();
@@ -30,7 +32,8 @@ public interface PreloadConfig {
 
   /**
    * Maximum time to spend warming up the JVM before the server reports ready; 0 disables the
-   * warm-up. The warm-up sends lookups to a temporary loopback port. It runs only if {@code mode} is {@code all} and a topic has at least 100 indexed partitions.
+   * warm-up. The warm-up sends lookups to a temporary loopback port. It runs only if {@code mode}
+   * is {@code all} and a topic has at least 100 indexed partitions.
    */
   @WithDefault("5s")
   Duration warmUp();

@@ -17,7 +17,8 @@ final class QuarkusSettings {
    */
   private static final int PACKAGED_ORDINAL = 250;
 
-  // The dots in these patterns are deliberately unescaped, so that they also match dashes and the underscores in environment variable names.
+  // The dots in these patterns are deliberately unescaped, so that they also match dashes and the
+  // underscores in environment variable names.
   private static final Pattern IGNORED =
       Pattern.compile("(?i)quarkus.grpc.server.(host|port|ssl..+|netty..+)");
   private static final Pattern OVERRIDING =
@@ -33,19 +34,22 @@ final class QuarkusSettings {
     for (String name : config.getPropertyNames()) {
       // Normalize the name, because each environment variable is listed under several spellings.
       String key = name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".");
-      effect(name)
+      warningText(name)
           .filter(effect -> isFromOperator(config.getConfigValue(name)))
           .ifPresent(effect -> warnings.put(key, name + " " + effect));
     }
     return List.copyOf(warnings.values());
   }
 
-  /** Returns whether the operator set the value, as opposed to a default or a value from the packaged application.properties. */
+  /**
+   * Returns whether the operator set the value, as opposed to a default or a value from the
+   * packaged application.properties.
+   */
   static boolean isFromOperator(ConfigValue value) {
     return value.getSourceOrdinal() > PACKAGED_ORDINAL;
   }
 
-  private static Optional<String> effect(String name) {
+  private static Optional<String> warningText(String name) {
     if (IGNORED.matcher(name).matches()) {
       return Optional.of("is ignored; use the whence.grpc.* settings");
     }

@@ -6,7 +6,8 @@ import java.time.Duration;
 /** Graceful shutdown ({@code whence.shutdown.*}). */
 public interface ShutdownConfig {
   /**
-   * How long to accept calls after reporting {@code NOT_SERVING}. Set this to a few seconds if the server runs behind a load balancer.
+   * How long to accept calls after reporting {@code NOT_SERVING}. Set this to a few seconds if the
+   * server runs behind a load balancer.
    */
   @WithDefault("0s")
   Duration delay();

@@ -4,7 +4,9 @@ import io.quarkus.runtime.configuration.DurationConverter;
 import io.whence.source.kafka.replica.StartPoint;
 import java.time.Duration;
 
-/** Parses {@code whence.kafka.NAME.start}, which sets where the indexing of each partition starts. */
+/**
+ * Parses {@code whence.kafka.NAME.start}, which sets where the indexing of each partition starts.
+ */
 public final class StartSetting {
   /** Index each partition from its log start offset. */
   static final String EARLIEST = "earliest";
@@ -24,23 +26,23 @@ public final class StartSetting {
       case LATEST -> new StartPoint.Latest();
       case "on-demand" -> new StartPoint.OnDemand();
       case "never" -> new StartPoint.Never();
-      default -> new StartPoint.Ago(span(text));
+      default -> new StartPoint.Ago(parseAge(text));
     };
   }
 
-  private static Duration span(String text) {
+  private static Duration parseAge(String text) {
     try {
       Duration age = DurationConverter.parseDuration(text);
       if (age != null && !age.isNegative() && !age.isZero() && age.compareTo(MAX_AGE) <= 0) {
         return age;
       }
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(message(text), e);
+      throw new IllegalArgumentException(invalidValueMessage(text), e);
     }
-    throw new IllegalArgumentException(message(text));
+    throw new IllegalArgumentException(invalidValueMessage(text));
   }
 
-  private static String message(String text) {
+  private static String invalidValueMessage(String text) {
     return "'"
         + text
         + "' must be earliest, latest, on-demand, never, or a positive duration up to 36500d,"

@@ -9,7 +9,8 @@ public interface TracesConfig {
   Optional<URI> endpoint();
 
   /**
-   * Sampling ratio, 0 to 1. Default: as configured by {@code OTEL_TRACES_SAMPLER}, or 1 if that variable is unset. A client's {@code traceparent} header overrides the ratio.
+   * Sampling ratio, 0 to 1. Default: as configured by {@code OTEL_TRACES_SAMPLER}, or 1 if that
+   * variable is unset. A client's {@code traceparent} header overrides the ratio.
    */
   Optional<Double> ratio();
 }

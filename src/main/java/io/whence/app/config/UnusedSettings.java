@@ -26,14 +26,14 @@ final class UnusedSettings {
   static List<String> warnings(
       WhenceConfig values, Config rawConfig, Map<String, String> environment) {
     UnusedSettings checks = new UnusedSettings(values, rawConfig, environment);
-    checks.listeners();
-    checks.features();
-    values.kafka().forEach(checks::kafka);
-    checks.variables();
+    checks.checkListeners();
+    checks.checkFeatures();
+    values.kafka().forEach(checks::checkKafkaSource);
+    checks.checkEnvironmentVariables();
     return checks.warnings;
   }
 
-  private void listeners() {
+  private void checkListeners() {
     boolean tls = values.grpc().tls().certificate().isPresent();
     warnUnless(tls, "without whence.grpc.tls.certificate", "grpc.tls.", "reload", "peer-name");
     warnUnless(!tls || inCluster(), "without whence.cluster.name", "grpc.tls.", "peer-name");
@@ -47,7 +47,7 @@ final class UnusedSettings {
     warnUnless(api != HttpExposure.NONE, "without whence.http.api=on", "http.", "allowed-hosts");
   }
 
-  private void features() {
+  private void checkFeatures() {
     warnUnless(
         inCluster(),
         "without whence.cluster.name",
@@ -87,7 +87,7 @@ final class UnusedSettings {
     warnUnless(tracing, "without whence.traces.endpoint", "traces.", "ratio");
   }
 
-  private void kafka(String name, KafkaConfig kafka) {
+  private void checkKafkaSource(String name, KafkaConfig kafka) {
     String prefix = "kafka." + name + ".";
     warnIfEmpty("whence." + prefix + "topics", "all topics are served");
     warnIfEmpty("whence." + prefix + "event-time", "record timestamps are indexed");
@@ -112,7 +112,7 @@ final class UnusedSettings {
         "max-backfill");
   }
 
-  private void variables() {
+  private void checkEnvironmentVariables() {
     if (values.grpc().tls().certificate().isEmpty() && isSet("WHENCE_TLS_CERT")) {
       warnings.add(
           "WHENCE_TLS_CERT configures only the CLI, so this server has no TLS; use --tls-cert and"
@@ -134,7 +134,10 @@ final class UnusedSettings {
     return Stream.of(options.strip().split("\\s+")).allMatch(arguments::contains);
   }
 
-  /** Unless {@code effective} is true, warns about each named setting that the operator has set. {@code reason} completes the message "KEY has no effect ...". */
+  /**
+   * Unless {@code effective} is true, warns about each named setting that the operator has set.
+   * {@code reason} completes the message "KEY has no effect ...".
+   */
   private void warnUnless(boolean effective, String reason, String prefix, String... names) {
     for (String name : names) {
       String key = "whence." + prefix + name;

@@ -51,14 +51,18 @@ public interface WhenceConfig {
   /** The cache for index data that is read on demand. */
   interface IndexCacheConfig {
     /**
-     * Size of the cache for block indexes, which locate each block (about 4 KiB) of a log segment; 0 disables it. All sources share the cache. It is used for record reads, and for lookups in segments that have out-of-order timestamps or whose time index is not in memory.
-     * Each GiB of log needs up to 13 MiB of cache.
+     * Size of the cache for block indexes, which locate each block (about 4 KiB) of a log segment;
+     * 0 disables it. All sources share the cache. It is used for record reads, and for lookups in
+     * segments that have out-of-order timestamps or whose time index is not in memory. Each GiB of
+     * log needs up to 13 MiB of cache.
      */
     @WithDefault("64M")
     MemorySize memory();
   }
 
-  /** The embedded source: topics that this server stores itself and that clients write over gRPC. */
+  /**
+   * The embedded source: topics that this server stores itself and that clients write over gRPC.
+   */
   interface EmbeddedConfig {
     /** Enable the embedded source. If disabled, another source is required. */
     @WithDefault("true")
@@ -99,8 +103,8 @@ public interface WhenceConfig {
     Optional<String> topics();
 
     /**
-     * Directory for cached indexes, which speed up restarts; must be outside the archive. Default: {@code
-     * <whence.data>-cache/NAME}.
+     * Directory for cached indexes, which speed up restarts; must be outside the archive. Default:
+     * {@code <whence.data>-cache/NAME}.
      */
     Optional<Path> cache();
 

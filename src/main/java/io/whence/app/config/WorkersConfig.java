@@ -9,8 +9,8 @@ public interface WorkersConfig {
   OptionalInt threads();
 
   /**
-   * Threads for appends, commits, log trimming and topic creation or deletion. Default: same as {@code
-   * threads}.
+   * Threads for appends, commits, log trimming and topic creation or deletion. Default: same as
+   * {@code threads}.
    */
   OptionalInt writeThreads();
 

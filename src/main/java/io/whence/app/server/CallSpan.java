@@ -10,7 +10,9 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The OpenTelemetry span of one gRPC call. It records the source, the partition count and the number of results with each outcome. It does not record topics, groups or record contents. Thread-safe.
+ * The OpenTelemetry span of one gRPC call. It records the source, the partition count and the
+ * number of results with each outcome. It does not record topics, groups or record contents.
+ * Thread-safe.
  */
 final class CallSpan implements CallTrace {
   private final Span span;

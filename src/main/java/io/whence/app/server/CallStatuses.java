@@ -38,19 +38,23 @@ final class CallStatuses extends ServerStreamTracer.Factory {
     public void streamClosed(Status status) {
       if (closed.compareAndSet(false, true)) {
         long nanos = System.nanoTime() - startNanos;
-        metrics.ended(rpc(), clientStatus(status.getCode(), nanos).name(), nanos);
+        metrics.recordCompletedCall(rpc(), clientStatus(status.getCode(), nanos).name(), nanos);
       }
     }
 
     private String rpc() {
-      return WhenceServices.contains(fullMethodName)
+      return WhenceServices.containsMethod(fullMethodName)
           ? fullMethodName.substring(fullMethodName.indexOf('/') + 1)
           : "";
     }
 
-    /** Returns the status code that the client saw. The server sees CANCELLED both when a client cancels a call and when its deadline expires, so the elapsed time is used to distinguish the two cases. */
+    /**
+     * Returns the status code that the client saw. The server sees CANCELLED both when a client
+     * cancels a call and when its deadline expires, so the elapsed time is used to distinguish the
+     * two cases.
+     */
     private Status.Code clientStatus(Status.Code code, long nanos) {
-      return code == Status.Code.CANCELLED && GrpcTimeout.hasPassed(timeout(), nanos)
+      return code == Status.Code.CANCELLED && GrpcTimeout.hasExpired(timeout(), nanos)
           ? Status.Code.DEADLINE_EXCEEDED
           : code;
     }

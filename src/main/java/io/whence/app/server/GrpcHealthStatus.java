@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /** Sets the grpc.health.v1 status of the server and all its services. Thread-safe. */
 @Singleton
 class GrpcHealthStatus {
-  private static final List<String> NAMES =
+  private static final List<String> SERVICE_NAMES =
       List.of(
           GrpcHealthStorage.DEFAULT_SERVICE_NAME,
           ResolverServiceGrpc.SERVICE_NAME,
@@ -32,7 +32,7 @@ class GrpcHealthStatus {
   }
 
   void setServing(boolean serving) {
-    TreeSet<String> names = new TreeSet<>(NAMES);
+    TreeSet<String> names = new TreeSet<>(SERVICE_NAMES);
     names.addAll(storage.getStatuses().keySet());
     for (String name : names) {
       storage.setStatus(name, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);

@@ -60,7 +60,7 @@ public class GrpcServerHandle {
   }
 
   /** Returns why the server is not listening, or empty if it is. */
-  public Optional<String> problem() {
+  public Optional<String> startupError() {
     Throwable cause = failure;
     if (cause != null) {
       Throwable root = cause.getCause() == null ? cause : cause.getCause();
@@ -91,7 +91,8 @@ public class GrpcServerHandle {
       return;
     }
     LOG.infof("closed remaining connections: connections=%d", connections.closeAll());
-    // Wait for the connections to close before returning. They are closed on an event loop, and Quarkus would block that event loop as soon as its own shutdown continues.
+    // Wait for the connections to close before returning. They are closed on an event loop, and
+    // Quarkus would block that event loop as soon as its own shutdown continues.
     if (!grpcServer.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       LOG.warn("exiting with connections still open");
     }

@@ -9,7 +9,10 @@ final class GrpcTimeout {
   static final Metadata.Key<String> HEADER =
       Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** A tolerance is needed because the client starts its timer before the request reaches the server. The server therefore measures a slightly shorter time than the client. */
+  /**
+   * A tolerance is needed because the client starts its timer before the request reaches the
+   * server. The server therefore measures a slightly shorter time than the client.
+   */
   private static final long MIN_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final int TOLERANCE_DIVISOR = 10;
@@ -19,7 +22,7 @@ final class GrpcTimeout {
   private GrpcTimeout() {}
 
   /** Returns whether a call that ran for {@code nanos} reached its timeout, within a tolerance. */
-  static boolean hasPassed(@Nullable String timeout, long nanos) {
+  static boolean hasExpired(@Nullable String timeout, long nanos) {
     if (timeout == null) {
       return false;
     }

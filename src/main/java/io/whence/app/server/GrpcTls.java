@@ -21,11 +21,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers the server's certificates with Quarkus's TLS registry and schedules their periodic reload. Thread-safe.
+ * Registers the server's certificates with Quarkus's TLS registry and schedules their periodic
+ * reload. Thread-safe.
  */
 @Singleton
 class GrpcTls {
-  private final Duration reload;
+  private final Duration reloadInterval;
   private final Vertx vertx;
   private final @Nullable GrpcTlsConfiguration configuration;
   private @Nullable TlsCertificateUpdater updater;
@@ -37,10 +38,10 @@ class GrpcTls {
       InstantSource clock,
       TlsMetrics metrics) {
     TlsConfig config = checkedConfig.values().grpc().tls();
-    this.reload = config.reload();
+    this.reloadInterval = config.reload();
     this.vertx = vertx;
     this.configuration = config.certificate().isPresent() ? open(config, clock, metrics) : null;
-    metrics.watch(this::secondsUntilExpiry, this::clientCaSecondsUntilExpiry);
+    metrics.registerGauges(this::secondsUntilExpiry, this::clientCaSecondsUntilExpiry);
     if (configuration != null) {
       registry.register(GrpcTlsConfiguration.NAME, configuration);
     }
@@ -90,7 +91,7 @@ class GrpcTls {
   synchronized void onStart(@Observes StartupEvent event) {
     if (configuration != null) {
       updater = new TlsCertificateUpdater(vertx);
-      updater.add(GrpcTlsConfiguration.NAME, configuration, reload);
+      updater.add(GrpcTlsConfiguration.NAME, configuration, reloadInterval);
     }
   }
 

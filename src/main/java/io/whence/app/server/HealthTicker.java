@@ -26,7 +26,7 @@ public class HealthTicker {
 
   private final ServerReadiness readiness;
   private final GrpcHealthStatus health;
-  private final ScheduledExecutorService thread =
+  private final ScheduledExecutorService scheduler =
       new PeriodicThread(new NamedThreads("whence-health"));
   private long startNanos;
   private boolean serving;
@@ -55,7 +55,7 @@ public class HealthTicker {
         LOG.infof("not ready yet: sources=%s", states(status));
       }
       ScheduledFuture<?> unused =
-          thread.scheduleWithFixedDelay(
+          scheduler.scheduleWithFixedDelay(
               this::tick, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
@@ -106,7 +106,7 @@ public class HealthTicker {
   /** Sets NOT_SERVING permanently. */
   public synchronized void stop() {
     stopped = true;
-    thread.shutdownNow();
+    scheduler.shutdownNow();
     health.setServing(false);
   }
 }

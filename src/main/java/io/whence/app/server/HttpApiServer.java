@@ -35,7 +35,8 @@ import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
 
 /**
- * Serves the HTTP API and the console, either on the port for health and metrics or on a separate HTTPS port that shares the gRPC server's TLS context. Thread-safe.
+ * Serves the HTTP API and the console, either on the port for health and metrics or on a separate
+ * HTTPS port that shares the gRPC server's TLS context. Thread-safe.
  */
 @Singleton
 public class HttpApiServer implements HttpServerOptionsCustomizer {
@@ -72,7 +73,7 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
     this.api =
         new HttpApi(
             dispatcher,
-            metrics::ended,
+            metrics::recordCompletedCall,
             grpc.maxInboundMessageSize().asLongValue(),
             config.values().limits().streamStall());
   }
@@ -104,7 +105,10 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
     }
   }
 
-  /** Raises the HTTP header size limits to the gRPC server's limit, because a JWT that lists many groups exceeds the default limits. */
+  /**
+   * Raises the HTTP header size limits to the gRPC server's limit, because a JWT that lists many
+   * groups exceeds the default limits.
+   */
   @Override
   public void customizeHttpServer(HttpServerOptions options) {
     int bytes = (int) grpc.maxInboundMetadataSize().asLongValue();
@@ -133,7 +137,7 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
           vertx
               .createHttpServer(options.setHost(grpc.host()).setPort(http.tlsPort()))
               .requestHandler(router)
-              .connectionHandler(this::limitAge)
+              .connectionHandler(this::enforceMaxConnectionAge)
               .exceptionHandler(failure -> LOG.debug("HTTPS connection failed", failure))
               .listen()
               .toCompletionStage()
@@ -168,7 +172,7 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
    * Closes a connection at the maximum connection age. The client must then repeat the TLS
    * handshake, so a replaced client CA takes effect as it does for gRPC.
    */
-  private void limitAge(HttpConnection connection) {
+  private void enforceMaxConnectionAge(HttpConnection connection) {
     long graceMs = Math.max(1, grpc.maxConnectionAgeGrace().toMillis());
     long timer =
         vertx.setTimer(

@@ -19,7 +19,8 @@ class OpenConnections {
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
   /** Wraps a factory of listening sockets so that their accepted connections are tracked. */
-  ChannelFactory<ServerChannel> tracking(ChannelFactory<? extends ServerChannel> factory) {
+  ChannelFactory<ServerChannel> withConnectionTracking(
+      ChannelFactory<? extends ServerChannel> factory) {
     return () -> {
       ServerChannel serverChannel = factory.newChannel();
       serverChannel.pipeline().addLast(new AcceptHandler());
@@ -37,7 +38,10 @@ class OpenConnections {
     return count;
   }
 
-  /** Closes the connection directly, bypassing gRPC's handlers, which would flush pending data first. */
+  /**
+   * Closes the connection directly, bypassing gRPC's handlers, which would flush pending data
+   * first.
+   */
   private static void close(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
     if (first != null) {

@@ -14,7 +14,10 @@ import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import java.net.InetSocketAddress;
 
-/** Opens gRPC channels to the other nodes (peers) of a Whence cluster. The channels use this server's event loops and TLS settings. Thread-safe. */
+/**
+ * Opens gRPC channels to the other nodes (peers) of a Whence cluster. The channels use this
+ * server's event loops and TLS settings. Thread-safe.
+ */
 @Singleton
 class PeerChannels implements PeerChannel.Factory {
   private final GrpcConfig config;

@@ -2,7 +2,10 @@ package io.whence.app.server;
 
 import io.whence.service.call.CallListener;
 
-/** Forwards the events of a gRPC call to another listener, and records the partition and outcome counts in the call's tracing span. Thread-safe. */
+/**
+ * Forwards the events of a gRPC call to another listener, and records the partition and outcome
+ * counts in the call's tracing span. Thread-safe.
+ */
 final class SpanListener implements CallListener {
   private final CallSpan span;
   private final CallListener listener;

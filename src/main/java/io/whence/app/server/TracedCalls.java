@@ -37,7 +37,7 @@ final class TracedCalls {
   <Q, R> ServerCall.Listener<Q> intercept(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-    if (!WhenceServices.contains(method.getFullMethodName())) {
+    if (!WhenceServices.containsMethod(method.getFullMethodName())) {
       return next.startCall(call, headers);
     }
     CallSpan span = new CallSpan(start(method, headers));

@@ -33,7 +33,7 @@ class Tracing {
   private static final AttributeKey<String> INSTANCE =
       AttributeKey.stringKey("service.instance.id");
   private static final String NAME = "whence";
-  private static final long CLOSE_SECONDS = 2;
+  private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
   private final Optional<SdkTracerProvider> tracers;
 
@@ -63,7 +63,8 @@ class Tracing {
       return Optional.of(provider);
     } catch (ConfigurationException e) {
       // Platforms often set OTEL_* variables automatically, so an invalid one must not prevent
-      // startup. The exception message can contain a secret value, so only the text before "=" is logged.
+      // startup. The exception message can contain a secret value, so only the text before "=" is
+      // logged.
       LOG.warnf(
           "tracing is disabled; check the OTEL_* variables: %s",
           String.valueOf(e.getMessage()).split("=", 2)[0]);
@@ -91,7 +92,8 @@ class Tracing {
             endpoint -> {
               settings.put("otel.traces.exporter", "otlp");
               settings.put("otel.exporter.otlp.traces.protocol", "grpc");
-              // Strip the URL path. gRPC ignores it, but the SDK rejects an endpoint that has a path.
+              // Strip the URL path. gRPC ignores it, but the SDK rejects an endpoint that has a
+              // path.
               settings.put("otel.exporter.otlp.traces.endpoint", endpoint.resolve("/").toString());
             });
     return settings;
@@ -117,6 +119,7 @@ class Tracing {
   /** Flushes pending spans, with a timeout in case the collector is unreachable. */
   @PreDestroy
   void close() {
-    tracers.ifPresent(provider -> provider.shutdown().join(CLOSE_SECONDS, TimeUnit.SECONDS));
+    tracers.ifPresent(
+        provider -> provider.shutdown().join(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 }

@@ -13,7 +13,9 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
 /**
- * Builds the temporary loopback gRPC server and client that warm up the JVM by running lookups at startup. The temporary server has the same settings and interceptors as the main server, except that it has no TLS or tracing. Thread-safe.
+ * Builds the temporary loopback gRPC server and client that warm up the JVM by running lookups at
+ * startup. The temporary server has the same settings and interceptors as the main server, except
+ * that it has no TLS or tracing. Thread-safe.
  */
 @Singleton
 public final class WarmUpTransport {

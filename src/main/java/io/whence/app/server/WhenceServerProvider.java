@@ -50,7 +50,8 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<Registeri
     GrpcServerHandle handle = Arc.container().instance(GrpcServerHandle.class).get();
     VertxInternal internal = (VertxInternal) vertx;
     try {
-      // Load the validated configuration before binding, so that the server never listens on a forbidden address.
+      // Load the validated configuration before binding, so that the server never listens on a
+      // forbidden address.
       GrpcConfig grpc = Arc.container().instance(CheckedConfig.class).get().values().grpc();
       NettyServerBuilder builder =
           builder(
@@ -60,7 +61,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<Registeri
               internal);
       OpenConnections connections = Arc.container().instance(OpenConnections.class).get();
       builder.channelFactory(
-          connections.tracking(internal.transport().serverChannelFactory(false)));
+          connections.withConnectionTracking(internal.transport().serverChannelFactory(false)));
       // The interceptor added last runs first.
       Arc.container().instance(Tracing.class).get().interceptor().ifPresent(builder::intercept);
       addPeerService(builder);
@@ -74,7 +75,10 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<Registeri
     }
   }
 
-  /** Returns a builder with the settings that are common to the main server and the temporary server of {@link WarmUpTransport}. */
+  /**
+   * Returns a builder with the settings that are common to the main server and the temporary server
+   * of {@link WarmUpTransport}.
+   */
   static NettyServerBuilder builder(
       InetSocketAddress address, GrpcConfig grpc, CallMetrics metrics, VertxInternal vertx) {
     NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
@@ -92,7 +96,10 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<Registeri
         .intercept(GrpcContexts::recordCaller);
   }
 
-  /** In a Whence cluster, adds the internal service that the nodes use to call each other. It is not registered through Quarkus, so that gRPC reflection and health checks do not list it. */
+  /**
+   * In a Whence cluster, adds the internal service that the nodes use to call each other. It is not
+   * registered through Quarkus, so that gRPC reflection and health checks do not list it.
+   */
   private static void addPeerService(NettyServerBuilder builder) {
     if (Arc.container().instance(CheckedConfig.class).get().values().cluster().name().isPresent()) {
       builder.addService(

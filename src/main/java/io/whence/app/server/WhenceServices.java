@@ -6,7 +6,7 @@ final class WhenceServices {
 
   private WhenceServices() {}
 
-  static boolean contains(String fullMethodName) {
+  static boolean containsMethod(String fullMethodName) {
     return fullMethodName.startsWith(PACKAGE);
   }
 }

@@ -40,7 +40,10 @@ public final class EventLoopExecutor implements Executor, Supplier<EventLoop> {
     current.get().execute(task);
   }
 
-  /** Returns the current thread's event loop, or the first event loop if the current thread is not an event loop thread. */
+  /**
+   * Returns the current thread's event loop, or the first event loop if the current thread is not
+   * an event loop thread.
+   */
   @Override
   public EventLoop get() {
     return current.get();

@@ -18,15 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded thread pool with one task queue per owner, such as a client connection. The queues are
- * served round-robin, one task at a time, so an owner with a long backlog cannot starve the others. Each running task occupies one of a fixed number of slots. While a task is blocked on Kafka (see {@link KafkaWait}), it releases its slot so that another task can run.
- * Thread-safe.
+ * served round-robin, one task at a time, so an owner with a long backlog cannot starve the others.
+ * Each running task occupies one of a fixed number of slots. While a task is blocked on Kafka (see
+ * {@link KafkaWait}), it releases its slot so that another task can run. Thread-safe.
  */
 final class FairPool {
   /** The latest task has a weight of 1/16 in the moving average of task durations. */
   private static final int SMOOTHING_BITS = 4;
 
   /** The maximum number of threads blocked on Kafka. They do not count towards the pool size. */
-  private static final int MAX_BROKER_WAITS = 256;
+  private static final int MAX_KAFKA_WAITS = 256;
 
   private static final int IDLE_SECONDS = 60;
 
@@ -37,11 +38,11 @@ final class FairPool {
 
   /** Queued tasks by owner. An owner's entry is removed when its queue becomes empty. */
   @GuardedBy("lock")
-  private final Map<Object, Deque<Runnable>> byOwner = new IdentityHashMap<>();
+  private final Map<Object, Deque<Runnable>> tasksByOwner = new IdentityHashMap<>();
 
   /** Owners with queued tasks, in scheduling order. */
   @GuardedBy("lock")
-  private final Deque<Object> rotation = new ArrayDeque<>();
+  private final Deque<Object> roundRobinOwners = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private int queuedTasks;
@@ -54,7 +55,7 @@ final class FairPool {
   private int runningTasks;
 
   @GuardedBy("lock")
-  private int brokerWaits;
+  private int kafkaWaits;
 
   @GuardedBy("lock")
   private long averageNanos;
@@ -64,7 +65,8 @@ final class FairPool {
     this.threads = threads;
     this.capacity = capacity;
     AtomicInteger number = new AtomicInteger();
-    // The executor itself is unbounded, because startThread() limits the number of threads to one per running or blocked task.
+    // The executor itself is unbounded, because startThread() limits the number of threads to one
+    // per running or blocked task.
     this.pool =
         new ThreadPoolExecutor(
             0,
@@ -87,11 +89,11 @@ final class FairPool {
         throw new RejectedExecutionException(
             capacity + " tasks are waiting, or the pool was stopped");
       }
-      Deque<Runnable> tasks = byOwner.get(owner);
+      Deque<Runnable> tasks = tasksByOwner.get(owner);
       if (tasks == null) {
         tasks = new ArrayDeque<>();
-        byOwner.put(owner, tasks);
-        rotation.add(owner);
+        tasksByOwner.put(owner, tasks);
+        roundRobinOwners.add(owner);
       }
       tasks.add(task);
       queuedTasks++;
@@ -128,7 +130,7 @@ final class FairPool {
     try {
       KafkaWait.run(task, waitTracker);
     } finally {
-      long nanos = System.nanoTime() - startNanos - waitTracker.nanos;
+      long nanos = System.nanoTime() - startNanos - waitTracker.totalWaitNanos;
       synchronized (lock) {
         averageNanos += (nanos - averageNanos) >> SMOOTHING_BITS;
       }
@@ -141,20 +143,20 @@ final class FairPool {
    */
   private @Nullable Runnable next() {
     synchronized (lock) {
-      if (rotation.isEmpty() || runningTasks > threads) {
+      if (roundRobinOwners.isEmpty() || runningTasks > threads) {
         runningTasks--;
         return null;
       }
-      Object owner = rotation.remove();
-      Deque<Runnable> tasks = byOwner.get(owner);
+      Object owner = roundRobinOwners.remove();
+      Deque<Runnable> tasks = tasksByOwner.get(owner);
       if (tasks == null) {
         throw new IllegalStateException("a scheduled owner has no task");
       }
       Runnable task = tasks.remove();
       if (tasks.isEmpty()) {
-        byOwner.remove(owner);
+        tasksByOwner.remove(owner);
       } else {
-        rotation.add(owner);
+        roundRobinOwners.add(owner);
       }
       queuedTasks--;
       return task;
@@ -185,11 +187,11 @@ final class FairPool {
   /** Estimates queue time from recent task durations. Returns 0 if the queue is empty. */
   long expectedWaitNanos(Object owner) {
     synchronized (lock) {
-      Deque<Runnable> ownerTasks = byOwner.get(owner);
+      Deque<Runnable> ownerTasks = tasksByOwner.get(owner);
       long tasksAhead =
           ownerTasks == null
-              ? rotation.size()
-              : Math.min(queuedTasks, (ownerTasks.size() + 1L) * rotation.size());
+              ? roundRobinOwners.size()
+              : Math.min(queuedTasks, (ownerTasks.size() + 1L) * roundRobinOwners.size());
       return runningTasks < threads ? 0 : tasksAhead * averageNanos / threads;
     }
   }
@@ -205,27 +207,27 @@ final class FairPool {
   }
 
   /** Releases a task's slot while the task blocks on Kafka. Not thread-safe. */
-  private final class KafkaWaitTracker implements KafkaWait.Waiter {
+  private final class KafkaWaitTracker implements KafkaWait.WaitListener {
     private long waitStartNanos;
-    private long nanos;
+    private long totalWaitNanos;
 
     @Override
-    public void waitBegins() {
+    public void onWaitStart() {
       synchronized (lock) {
-        if (brokerWaits >= MAX_BROKER_WAITS) {
+        if (kafkaWaits >= MAX_KAFKA_WAITS) {
           throw WhenceException.of(
               ErrorReason.OVERLOADED,
-              MAX_BROKER_WAITS + " calls are already waiting for Kafka brokers; retry later");
+              MAX_KAFKA_WAITS + " calls are already waiting for Kafka brokers; retry later");
         }
         boolean succeeded = false;
-        brokerWaits++;
+        kafkaWaits++;
         runningTasks--;
         try {
           startThread();
           succeeded = true;
         } finally {
           if (!succeeded) { // Starting a thread failed, so the task keeps its slot.
-            brokerWaits--;
+            kafkaWaits--;
             runningTasks++;
           }
         }
@@ -234,10 +236,10 @@ final class FairPool {
     }
 
     @Override
-    public void waitEnds() {
-      nanos += System.nanoTime() - waitStartNanos;
+    public void onWaitEnd() {
+      totalWaitNanos += System.nanoTime() - waitStartNanos;
       synchronized (lock) {
-        brokerWaits--;
+        kafkaWaits--;
         runningTasks++;
       }
     }

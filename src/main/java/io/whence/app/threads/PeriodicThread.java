@@ -6,7 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * A single-threaded scheduler whose tasks never fail silently. If a task throws an exception, the exception is logged and the task stays scheduled. If a task throws an {@link Error}, the process halts. A plain scheduler would silently cancel the task in both cases. Thread-safe.
+ * A single-threaded scheduler whose tasks never fail silently. If a task throws an exception, the
+ * exception is logged and the task stays scheduled. If a task throws an {@link Error}, the process
+ * halts. A plain scheduler would silently cancel the task in both cases. Thread-safe.
  */
 public final class PeriodicThread extends ScheduledThreadPoolExecutor {
   private static final Logger LOG = Logger.getLogger("io.whence");

@@ -42,9 +42,9 @@ public class Workers implements CallWorkers {
   }
 
   /** Registers the pool gauges. */
-  public void watch(CallMetrics metrics, ToIntFunction<WorkerPool> callsInFlight) {
+  public void registerGauges(CallMetrics metrics, ToIntFunction<WorkerPool> callsInFlight) {
     for (WorkerPool kind : WorkerPool.values()) {
-      metrics.watchWorkers(
+      metrics.registerWorkerGauges(
           kind.name().toLowerCase(Locale.ROOT),
           pool(kind)::queuedTaskCount,
           pool(kind)::runningTaskCount,

@@ -70,7 +70,10 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     return context;
   }
 
-  /** Returns the client context for connections to other Whence nodes (peers). It uses the new certificates after each successful {@link #reload}. */
+  /**
+   * Returns the client context for connections to other Whence nodes (peers). It uses the new
+   * certificates after each successful {@link #reload}.
+   */
   public SslContext peerContext() {
     return peerContext;
   }
@@ -116,7 +119,9 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
 
   /**
    * Reloads the files if they have changed and are valid, and returns whether they were reloaded.
-   * The new certificates apply to new connections. If the files are unchanged, their certificates stay in use even after they expire. This method does not report expiry; use {@link #timeUntilExpiry} for that.
+   * The new certificates apply to new connections. If the files are unchanged, their certificates
+   * stay in use even after they expire. This method does not report expiry; use {@link
+   * #timeUntilExpiry} for that.
    */
   @Override
   public synchronized boolean reload() {

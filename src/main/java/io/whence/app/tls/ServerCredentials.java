@@ -114,9 +114,9 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
         return;
       }
     } catch (GeneralSecurityException e) {
-      throw key.error(mismatch(), e);
+      throw key.error(keyMismatchMessage(), e);
     }
-    throw key.error(mismatch());
+    throw key.error(keyMismatchMessage());
   }
 
   private static String signatureAlgorithm(PrivateKey privateKey) {
@@ -127,7 +127,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
     };
   }
 
-  private String mismatch() {
+  private String keyMismatchMessage() {
     return "does not match the certificate in " + certificate.path();
   }
 

@@ -8,7 +8,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * An SSL context whose delegate can be replaced when certificates are reloaded. The whole delegate is swapped atomically, so a handshake never mixes an old certificate with a new key. The swap also discards cached TLS sessions, so a client whose CA is no longer trusted cannot resume its session. Thread-safe.
+ * An SSL context whose delegate can be replaced when certificates are reloaded. The whole delegate
+ * is swapped atomically, so a handshake never mixes an old certificate with a new key. The swap
+ * also discards cached TLS sessions, so a client whose CA is no longer trusted cannot resume its
+ * session. Thread-safe.
  */
 final class SwappableSslContext extends SslContext {
   private volatile SslContext current;

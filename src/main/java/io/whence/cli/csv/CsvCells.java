@@ -5,7 +5,9 @@ import java.util.regex.Pattern;
 /** Quotes CSV cells and protects them from evaluation by spreadsheets. */
 final class CsvCells {
   /**
-   * Matches text that a spreadsheet could evaluate as a formula. Such text is escaped by prefixing an apostrophe. The pattern also matches a formula that already starts with apostrophes, so that {@link #unescapeFormula} always restores the original value.
+   * Matches text that a spreadsheet could evaluate as a formula. Such text is escaped by prefixing
+   * an apostrophe. The pattern also matches a formula that already starts with apostrophes, so that
+   * {@link #unescapeFormula} always restores the original value.
    */
   private static final Pattern FORMULA = Pattern.compile("['\\s\\h]*[=+@＝＋＠－-]");
 

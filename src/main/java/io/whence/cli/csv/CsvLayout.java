@@ -4,7 +4,7 @@ import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The delimiter and columns of an offsets file, detected from its header or first data row. The file may also be a saved reset plan, which is the CSV output of the {@code reset} command. Immutable.
+ * The delimiter and columns of an offsets file, detected from its header or first data row. The
+ * file may also be a saved reset plan, which is the CSV output of the {@code reset} command.
+ * Immutable.
  */
 record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   private static final String DELIMITERS = ",;\t|: ";
@@ -22,7 +24,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   private static final Pattern INTEGER =
       Pattern.compile(
           "(\\d+|[1-9]\\d{0,2}([,.'’_\\h])\\d{3}(?:\\2\\d{3}){0,5})(?:(?!\\2)[.,]0{1,2})?");
-  private static final Pattern ZERO_GROUP = Pattern.compile("\\d+[.,]000");
+  private static final Pattern AMBIGUOUS_TRAILING_ZEROS = Pattern.compile("\\d+[.,]000");
 
   enum Field {
     GROUP("(consumer)?group(id|name)?"),
@@ -31,7 +33,8 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     OFFSET("(new|next|current|committed|planned|target|start)?offset"),
     IGNORED(".*"),
     /**
-     * The planned action for a partition. Only saved reset plans have this column. This constant is declared after IGNORED, which matches every name, so that {@link #of} never returns it.
+     * The planned action for a partition. Only saved reset plans have this column. This constant is
+     * declared after IGNORED, which matches every name, so that {@link #of} never returns it.
      */
     OUTCOME("outcome");
 
@@ -76,7 +79,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
         && cells.subList(count - 2, count).stream()
             .map(CsvLayout::digitsToAscii)
             .allMatch(NUMERIC.asMatchPredicate())) {
-      return Optional.of(positional(delimiter, count));
+      return Optional.of(headerlessLayout(delimiter, count));
     }
     List<Field> fields = fields(cells);
     return fields.containsAll(List.of(Field.TOPIC, Field.PARTITION, Field.OFFSET))
@@ -125,16 +128,16 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     int count = cells(line, delimiter, 3).size();
     requireValidUtf8(line, 0, line.text());
     if (count == 3 || count == 4) {
-      Row unused = positional(delimiter, count).row(line); // Throws for the invalid cell.
+      Row unused = headerlessLayout(delimiter, count).row(line); // Throws for the invalid cell.
     }
     return line.invalid(
         Math.min(count, 5) - 1,
         "the line has "
-            + TopicWords.count(count, "column")
+            + TopicSummaryText.count(count, "column")
             + "; expected [group,]topic,partition,offset or a header with these names");
   }
 
-  private static CsvLayout positional(char delimiter, int count) {
+  private static CsvLayout headerlessLayout(char delimiter, int count) {
     List<Field> all = List.of(Field.GROUP, Field.TOPIC, Field.PARTITION, Field.OFFSET);
     return new CsvLayout(delimiter, all.subList(all.size() - count, all.size()), false);
   }
@@ -152,7 +155,10 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     return fields.contains(Field.GROUP);
   }
 
-  /** Rejects a header in which two columns map to the same field, and returns the names of the ignored columns. */
+  /**
+   * Rejects a header in which two columns map to the same field, and returns the names of the
+   * ignored columns.
+   */
   List<String> checkHeader(CsvLine header) {
     List<String> names = header.cells(delimiter);
     List<String> ignored = new ArrayList<>();
@@ -180,7 +186,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
       throw line.invalid(
           Math.min(cells.size(), fields.size()),
           "the line has "
-              + TopicWords.count(cells.size(), "column")
+              + TopicSummaryText.count(cells.size(), "column")
               + ", but there are "
               + fields.size()
               + " in the preceding lines");
@@ -203,7 +209,8 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
   }
 
   /**
-   * Rejects text that was not valid UTF-8, because guessing its encoding could select the wrong consumer group.
+   * Rejects text that was not valid UTF-8, because guessing its encoding could select the wrong
+   * consumer group.
    */
   private static void requireValidUtf8(CsvLine line, int index, String text) {
     if (text.indexOf('\uFFFD') >= 0) {
@@ -215,7 +222,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     int index = fields.indexOf(field);
     String text = digitsToAscii(CsvLine.trim(cells.get(index)));
     String quotedText = "'" + DisplayText.truncate(text, 40) + "'";
-    if (ZERO_GROUP.matcher(text).matches() && text.indexOf(delimiter) < 0) {
+    if (AMBIGUOUS_TRAILING_ZEROS.matcher(text).matches() && text.indexOf(delimiter) < 0) {
       throw line.invalid(
           index,
           quotedText + " is ambiguous: the zeros could be decimals or thousands; use only digits");

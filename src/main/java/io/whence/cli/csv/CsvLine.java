@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 record CsvLine(String file, int number, String text) {
   private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"]++|\"\")*+)\"");
 
-  /** Returns the trimmed cells. If the delimiter is a space, any white space that follows it is skipped. */
+  /**
+   * Returns the trimmed cells. If the delimiter is a space, any white space that follows it is
+   * skipped.
+   */
   List<String> cells(char delimiter) {
     List<String> cells = new ArrayList<>();
     for (int position = 0; position <= text.length(); position++) {

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Prints the output for {@code --format csv}: a header and rows that are safe to open in a spreadsheet. Not
- * thread-safe.
+ * Prints the output for {@code --format csv}: a header and rows that are safe to open in a
+ * spreadsheet. Not thread-safe.
  */
 public final class CsvTable {
   private final OutputOptions output;
@@ -44,7 +44,7 @@ public final class CsvTable {
 
   private String cell(Object value) {
     if (value instanceof String text) {
-      return textCell(output.terminal() ? DisplayText.printable(text) : text);
+      return textCell(output.isTerminal() ? DisplayText.printable(text) : text);
     }
     return value.toString();
   }

@@ -14,14 +14,15 @@ import io.whence.v1.PlannedReset;
 import java.util.List;
 
 /**
- * Prints the CSV output of the consumer group commands. Scripts depend on the column order, so add new
- * columns only at the end.
+ * Prints the CSV output of the consumer group commands. Scripts depend on the column order, so add
+ * new columns only at the end.
  */
 public record GroupCsv(OutputOptions output) {
   /**
-   * Prints committed offsets. The offset cell is empty unless the status is CURRENT, so that a user who restores offsets from this output cannot commit an invalid offset by accident.
+   * Prints committed offsets. The offset cell is empty unless the status is CURRENT, so that a user
+   * who restores offsets from this output cannot commit an invalid offset by accident.
    */
-  public void offsets(FetchOffsetResponse response) {
+  public void printOffsets(FetchOffsetResponse response) {
     CsvTable csv = CsvTable.start(output, "group,topic,partition,offset,status,metadata");
     for (GroupOffsetsResult group : response.getResultsList()) {
       for (OffsetResult offset : group.getOffsetsList()) {
@@ -39,7 +40,7 @@ public record GroupCsv(OutputOptions output) {
   }
 
   /** Prints offset reset plans, with one row per group and partition. */
-  public void plans(List<PlanResetResponse> plans) {
+  public void printResetPlans(List<PlanResetResponse> plans) {
     CsvTable csv =
         CsvTable.start(
             output,

@@ -19,7 +19,9 @@ import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;
 
 /**
- * Prints the CSV output of the lookup commands. Scripts depend on the column order, so add new columns only at the end. The "bounded" column is true if the server stopped scanning early, in which case the result may not be exact.
+ * Prints the CSV output of the lookup commands. Scripts depend on the column order, so add new
+ * columns only at the end. The "bounded" column is true if the server stopped scanning early, in
+ * which case the result may not be exact.
  */
 public record LookupCsv(OutputOptions output, TimeDisplay times) {
   public void print(ResolveTimestampResponse response) {

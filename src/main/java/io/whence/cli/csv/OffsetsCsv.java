@@ -24,13 +24,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Consumer group offsets in the CSV format of kafka-consumer-groups: lines of {@code topic,partition,offset} for one
- * group, or of {@code group,topic,partition,offset}, without a header. Each partition appears once
- * per group. Immutable.
+ * Consumer group offsets in the CSV format of kafka-consumer-groups: lines of {@code
+ * topic,partition,offset} for one group, or of {@code group,topic,partition,offset}, without a
+ * header. Each partition appears once per group. Immutable.
  *
  * @param hasGroups whether the file has a group column
- * @param fallbacks the partitions whose offset is a fallback, which is a substitute that an offset reset proposes when no record matches the requested position. An entry is {@code topic:partition} if it comes from a kafka-consumer-groups
- *     warning, or {@code topic:partition:group} if it comes from a saved reset plan (the CSV output of {@code whence reset}).
+ * @param fallbacks the partitions whose offset is a fallback, which is a substitute that an offset
+ *     reset proposes when no record matches the requested position. An entry is {@code
+ *     topic:partition} if it comes from a kafka-consumer-groups warning, or {@code
+ *     topic:partition:group} if it comes from a saved reset plan (the CSV output of {@code whence
+ *     reset}).
  */
 public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallbacks) {
   private static final int MAX_MEBIBYTES = 8;
@@ -60,7 +63,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
   public static OffsetsCsv read(String file, Consumer<String> warnings) {
     String name = file.equals("-") ? "standard input" : file;
     try {
-      return new OffsetsCsvReader(name, warnings).read(text(file));
+      return new OffsetsCsvReader(name, warnings).read(readText(file));
     } catch (NoSuchFileException e) {
       throw new BadInputException("--from-file", "--from-file: no such file: " + file);
     } catch (InvalidPathException | IOException e) {
@@ -68,7 +71,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     }
   }
 
-  private static String text(String file) throws IOException {
+  private static String readText(String file) throws IOException {
     if (file.equals("-")) {
       return TextInput.read(System.in, MAX_MEBIBYTES, StandardCharsets.UTF_8);
     }
@@ -78,7 +81,8 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
   }
 
   /**
-   * Returns whether the file contains a warning from kafka-consumer-groups that the tool used this partition's log end offset as a fallback.
+   * Returns whether the file contains a warning from kafka-consumer-groups that the tool used this
+   * partition's log end offset as a fallback.
    */
   public boolean isFallback(String topic, int partition) {
     return fallbacks.contains(topic + ":" + partition);
@@ -93,7 +97,10 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     return fallbacks.contains(key + group) || fallbacks.contains(key);
   }
 
-  /** Converts each valid committed offset (status CURRENT) to a row. Offsets with any other status are skipped and reported to {@code err}. */
+  /**
+   * Converts each valid committed offset (status CURRENT) to a row. Offsets with any other status
+   * are skipped and reported to {@code err}.
+   */
   public static OffsetsCsv of(FetchOffsetResponse response, PrintWriter err) {
     List<Row> rows = new ArrayList<>();
     for (GroupOffsetsResult result : response.getResultsList()) {
@@ -105,7 +112,8 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
       for (OffsetResult offset : result.getOffsetsList()) {
         if (offset.getStatus() == OffsetStatus.OFFSET_STATUS_CURRENT) {
           long nextOffset = offset.getCommitted().getNextOffset();
-          rows.add(new Row(result.getGroup(), offset.getTopic(), offset.getPartition(), nextOffset));
+          rows.add(
+              new Row(result.getGroup(), offset.getTopic(), offset.getPartition(), nextOffset));
         } else {
           err.println(
               DisplayText.printable(
@@ -128,8 +136,8 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     return rows.stream()
         .map(
             row ->
-                (withGroups ? cell(row.group()) + "," : "")
-                    + cell(row.topic())
+                (withGroups ? formatNameCell(row.group()) + "," : "")
+                    + formatNameCell(row.topic())
                     + ","
                     + row.partition()
                     + ","
@@ -138,7 +146,9 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
   }
 
   /**
-   * Prints all rows. Group and topic names that look like spreadsheet formulas cause a warning but are not escaped. All names are validated first, so an invalid name causes an exception before any row is printed.
+   * Prints all rows. Group and topic names that look like spreadsheet formulas cause a warning but
+   * are not escaped. All names are validated first, so an invalid name causes an exception before
+   * any row is printed.
    */
   public void print(OutputOptions output, boolean withGroups) {
     List<String> lines = lines(withGroups);
@@ -150,7 +160,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     for (String name : names) {
       if (name.chars().anyMatch(Character::isISOControl)) {
         String problem = "'" + name + "' contains a control character";
-        if (output.terminal()) {
+        if (output.isTerminal()) {
           throw new BadInputException("--csv", problem + "; redirect the output to a file");
         }
         output.warn(problem);
@@ -165,7 +175,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     lines.forEach(output.out()::println);
   }
 
-  private static String cell(String name) {
+  private static String formatNameCell(String name) {
     if (name.contains("\n") || name.contains("\r")) {
       throw new BadInputException(
           "--csv",

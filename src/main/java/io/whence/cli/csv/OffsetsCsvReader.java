@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a CSV file of consumer group offsets. A line that might contain an offset is never skipped silently: it is
- * parsed, reported in a warning, or rejected. Not thread-safe.
+ * Parses a CSV file of consumer group offsets. A line that might contain an offset is never skipped
+ * silently: it is parsed, reported in a warning, or rejected. Not thread-safe.
  */
 final class OffsetsCsvReader {
   private static final int MAX_ROWS = 100_000;
@@ -28,7 +28,7 @@ final class OffsetsCsvReader {
    * Lines without data: empty rows, table borders, code fences, Excel's sep= line and psql's row
    * count.
    */
-  private static final Pattern DECORATION =
+  private static final Pattern NON_DATA_LINE =
       Pattern.compile("[\\s\\h,;:|\"+=-]*|```\\w*|\"?sep=.?\"?|\\(\\d+ rows?\\)");
 
   private static final Pattern KAFKA_FALLBACK =
@@ -42,9 +42,9 @@ final class OffsetsCsvReader {
   private final List<Row> rows = new ArrayList<>();
   private final Map<Row, Integer> lineByPartition = new HashMap<>();
   private final Set<String> fallbacks = new HashSet<>();
-  
+
   /** Unrecognized lines at the top of the file. They are skipped only if a header follows them. */
-  private final List<CsvLine> titles = new ArrayList<>();
+  private final List<CsvLine> titleLines = new ArrayList<>();
 
   private @Nullable CsvLayout layout;
   private int lineNumber;
@@ -56,7 +56,7 @@ final class OffsetsCsvReader {
 
   OffsetsCsv read(String text) {
     text.lines().forEach(line -> accept(new CsvLine(file, ++lineNumber, line)));
-    rejectTitles();
+    throwIfTitleLinesPending();
     if (layout == null || rows.isEmpty()) {
       throw new BadInputException(
           "--from-file", file + " contains no offsets; expected topic,partition,offset lines");
@@ -74,7 +74,7 @@ final class OffsetsCsvReader {
       fallbacks.add(fallback.group(2) + ":" + fallback.group(1));
     } else if (text.startsWith("#")) {
       acceptComment(line, text);
-    } else if (!DECORATION.matcher(text).matches() && !KAFKA_NOTICE.matcher(text).matches()) {
+    } else if (!NON_DATA_LINE.matcher(text).matches() && !KAFKA_NOTICE.matcher(text).matches()) {
       acceptContent(line);
     }
   }
@@ -85,7 +85,7 @@ final class OffsetsCsvReader {
       return;
     }
     if (detected.get().hasHeader()) {
-      header(line, detected.get());
+      acceptHeader(line, detected.get());
     } else if (detected.get().hasGroups() && !text.startsWith("# ")) {
       throw line.invalid(
           0, "# could start a comment or a group ID; add a space after it, or quote the group ID");
@@ -99,27 +99,28 @@ final class OffsetsCsvReader {
     Optional<CsvLayout> detected =
         layout == null || mayBeHeader ? CsvLayout.detect(line) : Optional.empty();
     if (detected.isPresent() && detected.get().hasHeader()) {
-      header(line, detected.get());
+      acceptHeader(line, detected.get());
     } else if (layout != null) {
-      add(line, layout);
+      addRow(line, layout);
     } else if (detected.isPresent()) {
       // The file has no header, so any unrecognized line above this one could be a malformed row.
-      rejectTitles();
+      throwIfTitleLinesPending();
       layout = detected.get();
-      add(line, layout);
-    } else if (titles.size() < MAX_TITLE_LINES) {
-      titles.add(line);
+      addRow(line, layout);
+    } else if (titleLines.size() < MAX_TITLE_LINES) {
+      titleLines.add(line);
     } else {
-      rejectTitles();
+      throwIfTitleLinesPending();
     }
   }
 
-  private void header(CsvLine line, CsvLayout header) {
+  private void acceptHeader(CsvLine line, CsvLayout header) {
     if (layout != null && !rows.isEmpty() && layout.hasGroups() != header.hasGroups()) {
       throw line.invalid(0, "only part of the file has a group column; split the file");
     }
-    titles.forEach(title -> warnings.accept(title.location() + ": skipped text above the header"));
-    titles.clear();
+    titleLines.forEach(
+        title -> warnings.accept(title.location() + ": skipped text above the header"));
+    titleLines.clear();
     List<String> ignored = header.checkHeader(line);
     if (!ignored.isEmpty() && !header.equals(layout)) {
       warnings.accept(line.location() + ": ignored columns " + String.join(", ", ignored));
@@ -127,7 +128,7 @@ final class OffsetsCsvReader {
     layout = header;
   }
 
-  private void add(CsvLine line, CsvLayout columns) {
+  private void addRow(CsvLine line, CsvLayout columns) {
     if (rows.size() == MAX_ROWS) {
       throw line.invalid(0, "the file exceeds the limit of " + MAX_ROWS + " rows; split it");
     }
@@ -151,11 +152,12 @@ final class OffsetsCsvReader {
     rows.add(row);
   }
 
-  private void rejectTitles() {
-    if (!titles.isEmpty()) {
-      BadInputException problem = CsvLayout.diagnose(titles.get(0));
+  private void throwIfTitleLinesPending() {
+    if (!titleLines.isEmpty()) {
+      BadInputException problem = CsvLayout.diagnose(titleLines.get(0));
       throw new BadInputException(
-          problem.field(), problem.getMessage() + ". If this line is a title, start it with #");
+          problem.optionName(),
+          problem.getMessage() + ". If this line is a title, start it with #");
     }
   }
 }

@@ -48,12 +48,12 @@ record ClusterDemo(OutputOptions output, Path home) {
       for (DemoServer node : nodes) {
         node.awaitReady();
       }
-      show(nodes);
+      runScenario(nodes);
     }
     return ExitCode.SUCCESS;
   }
 
-  private void show(List<DemoServer> nodes) throws IOException, InterruptedException {
+  private void runScenario(List<DemoServer> nodes) throws IOException, InterruptedException {
     Instant now = Instant.now();
     try (Client client = Client.open(nodes.get(0).address(), TIMEOUT)) {
       nodes
@@ -73,11 +73,12 @@ record ClusterDemo(OutputOptions output, Path home) {
       }
     }
     List<WindowAnswer> resultsBeforeKill =
-        window(
+        queryAndPrintWindow(
             nodes.get(0), now, "Yesterday 15:00-16:00 in " + DemoQueries.ZONE + ", from node-1:");
     nodes.get(0).process().kill();
     List<WindowAnswer> resultsAfterKill =
-        window(nodes.get(1), now, "Killed node-1 with SIGKILL. The same query, from node-2:");
+        queryAndPrintWindow(
+            nodes.get(1), now, "Killed node-1 with SIGKILL. The same query, from node-2:");
     if (resultsBeforeKill.isEmpty()
         || resultsBeforeKill.stream().anyMatch(WindowAnswer::hasError)
         || !resultsBeforeKill.equals(resultsAfterKill)) {
@@ -95,14 +96,14 @@ record ClusterDemo(OutputOptions output, Path home) {
         .toList();
   }
 
-  private List<WindowAnswer> window(DemoServer node, Instant now, String heading) {
+  private List<WindowAnswer> queryAndPrintWindow(DemoServer node, Instant now, String heading) {
     output.line("");
     output.line(heading, TextStyle.BOLD);
     output.line("");
     try (Client client = Client.open(node.address(), TIMEOUT)) {
       DemoQueries queries = new DemoQueries(client, output);
       ResolveWindowResponse response =
-          queries.resolveHour(SOURCE, TOPIC, DemoQueries.start(DemoQueries.yesterday(now)));
+          queries.resolveHour(SOURCE, TOPIC, DemoQueries.windowStart(DemoQueries.yesterday(now)));
       queries.print(response);
       return response.getResults(0).getAnswersList().stream()
           .map(result -> result.toBuilder().clearOrigin().clearStalenessMs().build())

@@ -29,7 +29,9 @@ final class DemoBroker {
   private final Path checkout;
   private final Path pom;
 
-  /** Locates the source checkout. Throws if {@code home} is not its {@code src/main/dist} directory. */
+  /**
+   * Locates the source checkout. Throws if {@code home} is not its {@code src/main/dist} directory.
+   */
   DemoBroker(Path home) {
     checkout = home.resolve("../../..").normalize();
     pom = checkout.resolve("src/test/kafka/pom.xml");
@@ -42,7 +44,7 @@ final class DemoBroker {
 
   /** Starts the broker, waits until it accepts connections, and returns its bootstrap address. */
   String start(DemoProcess process) throws IOException, InterruptedException {
-    String classPath = resolveLibraries(process);
+    String classPath = resolveKafkaClassPath(process);
     Path data = Files.createDirectory(process.directory().resolve("data"));
     Files.writeString(
         data.resolve("meta.properties"),
@@ -71,7 +73,8 @@ final class DemoBroker {
     return "127.0.0.1:" + port;
   }
 
-  private String resolveLibraries(DemoProcess process) throws IOException, InterruptedException {
+  private String resolveKafkaClassPath(DemoProcess process)
+      throws IOException, InterruptedException {
     Matcher version =
         Pattern.compile("<kafka.version>([0-9.]+)<")
             .matcher(Files.readString(checkout.resolve("pom.xml")));

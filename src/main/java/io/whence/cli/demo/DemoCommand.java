@@ -23,7 +23,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Runs the demo. It starts a temporary server, runs timestamp queries on generated records and on a sample Kafka log directory, and shows the lag of a consumer group. The demo data is deleted unless {@code --keep} is given. Not thread-safe.
+ * Runs the demo. It starts a temporary server, runs timestamp queries on generated records and on a
+ * sample Kafka log directory, and shows the lag of a consumer group. The demo data is deleted
+ * unless {@code --keep} is given. Not thread-safe.
  */
 @Command(
     name = "whence demo",
@@ -59,7 +61,8 @@ public final class DemoCommand implements Callable<Integer> {
 
   /** Runs the demo and terminates the JVM with the demo's exit code. */
   public static void main(String[] args) {
-    // Limit the table width even if the output is piped, because the demo's output is meant for human readers.
+    // Limit the table width even if the output is piped, because the demo's output is meant for
+    // human readers.
     System.getProperties().putIfAbsent("whence.columns", "100");
     Whence.runAndExit(new DemoCommand(), args);
   }
@@ -74,7 +77,9 @@ public final class DemoCommand implements Callable<Integer> {
     }
     try (DemoProcess process = DemoProcess.prepare()) {
       try {
-        return cluster ? new ClusterDemo(output, home()).run(process, port) : show(start(process));
+        return cluster
+            ? new ClusterDemo(output, home()).run(process, port)
+            : runExamples(start(process));
       } catch (IOException e) {
         // After Ctrl-C the shutdown hook stops the server, so the resulting error is expected.
         if (!process.isFinished()) {
@@ -113,11 +118,11 @@ public final class DemoCommand implements Callable<Integer> {
     return server;
   }
 
-  private int show(DemoServer server) throws IOException {
+  private int runExamples(DemoServer server) throws IOException {
     Instant now = Instant.now();
     LocalDate yesterday = DemoQueries.yesterday(now);
     try (Client client = Client.open(server.address(), Duration.ofSeconds(30))) {
-      fill(client, now);
+      appendSampleRecords(client, now);
       DemoQueries queries = new DemoQueries(client, output);
       output.line("");
       output.line(
@@ -132,10 +137,10 @@ public final class DemoCommand implements Callable<Integer> {
         queries.showArchive(sampleTopic.get(), yesterday);
       }
       output.line("");
-      new DemoGroups(client, output, TOPIC).show(DemoQueries.start(yesterday));
+      new DemoGroups(client, output, TOPIC).show(DemoQueries.windowStart(yesterday));
       output.line("");
     }
-    DemoNextSteps nextSteps = new DemoNextSteps(output, TOPIC, DemoQueries.start(yesterday));
+    DemoNextSteps nextSteps = new DemoNextSteps(output, TOPIC, DemoQueries.windowStart(yesterday));
     if (keep) {
       server.process().keep();
       nextSteps.printRunning(server);
@@ -145,7 +150,7 @@ public final class DemoCommand implements Callable<Integer> {
     return ExitCode.SUCCESS;
   }
 
-  private void fill(Client client, Instant now) throws IOException {
+  private void appendSampleRecords(Client client, Instant now) throws IOException {
     long startNanos = System.nanoTime();
     long records = DemoTopic.fill(client, "embedded", TOPIC, now, output);
     printStep(
@@ -174,7 +179,7 @@ public final class DemoCommand implements Callable<Integer> {
     long ms = (System.nanoTime() - startNanos) / 1_000_000;
     output.line(
         description
-            + TextStyle.DIM.paint(" (" + TimeDisplay.formatDuration(ms) + ")", output.colour()));
+            + TextStyle.DIM.paint(" (" + TimeDisplay.formatDuration(ms) + ")", output.useColor()));
     output.out().flush();
   }
 }

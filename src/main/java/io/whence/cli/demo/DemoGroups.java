@@ -30,15 +30,19 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 
-/** The part of the demo that shows the lag of a stopped consumer group and previews a reset of its offsets. Immutable. */
+/**
+ * The part of the demo that shows the lag of a stopped consumer group and previews a reset of its
+ * offsets. Immutable.
+ */
 record DemoGroups(Client client, OutputOptions output, String topic) {
   /** The consumer group whose offsets the demo commits. */
   static final String GROUP = "billing";
 
   private static final String SOURCE = "embedded";
-  private static final Duration STOPPED_AGO = Duration.newBuilder().setSeconds(7_200).build();
+  private static final Duration TIME_SINCE_GROUP_STOPPED =
+      Duration.newBuilder().setSeconds(7_200).build();
   // Three active partitions, and one that has been idle for days.
-  private static final List<Integer> PARTITIONS = List.of(0, 1, 2, DemoTraffic.IDLE);
+  private static final List<Integer> PARTITIONS = List.of(0, 1, 2, DemoTraffic.IDLE_PARTITION);
 
   /**
    * Commits sample offsets, shows the group's lag, and plans an offset reset.
@@ -54,7 +58,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
         TopicPartitions.newBuilder()
             .setTopic(topic)
             .addAllPartitions(PARTITIONS)
-            .addPartitions(DemoTraffic.EMPTY);
+            .addPartitions(DemoTraffic.EMPTY_PARTITION);
     GetGroupLagRequest request =
         GetGroupLagRequest.newBuilder()
             .setSource(SOURCE)
@@ -79,7 +83,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
                     .addAllPartitions(PARTITIONS)
                     .setPosition(
                         Position.newBuilder()
-                            .setAtOrAfter(TimePoint.newBuilder().setAgo(STOPPED_AGO))))
+                            .setAtOrAfter(TimePoint.newBuilder().setAgo(TIME_SINCE_GROUP_STOPPED))))
             .build();
     ResolveTimestampResponse resolved = client.resolver(r -> r.resolveTimestamp(request));
     CommitOffsetRequest.Builder commit =

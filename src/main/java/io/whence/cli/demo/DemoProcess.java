@@ -13,10 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A child process and its temporary directory. When the demo exits, the process is stopped and the directory is deleted. Thread-safe. */
+/**
+ * A child process and its temporary directory. When the demo exits, the process is stopped and the
+ * directory is deleted. Thread-safe.
+ */
 final class DemoProcess implements AutoCloseable {
-  private static final long START_SECONDS = 180;
-  private static final long STOP_SECONDS = 15;
+  private static final long START_TIMEOUT_SECONDS = 180;
+  private static final long STOP_TIMEOUT_SECONDS = 15;
   private static final long POLL_MS = 50;
   private static final int LOG_LINES_SHOWN = 30;
 
@@ -53,20 +56,20 @@ final class DemoProcess implements AutoCloseable {
   void run(String name, List<String> command) throws IOException, InterruptedException {
     start(command);
     if (currentProcess().waitFor() != 0) {
-      throw new IOException(name + " failed\n" + log());
+      throw new IOException(name + " failed\n" + logTail());
     }
   }
 
   void awaitReady(String name, BooleanSupplier isReady) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS);
     while (!isReady.getAsBoolean()) {
       if (currentProcess().waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
         throw new IOException(
-            name + " exited with code " + currentProcess().exitValue() + "\n" + log());
+            name + " exited with code " + currentProcess().exitValue() + "\n" + logTail());
       }
       if (System.nanoTime() - deadline > 0) {
         throw new IOException(
-            name + " did not become ready within " + START_SECONDS + "s\n" + log());
+            name + " did not become ready within " + START_TIMEOUT_SECONDS + "s\n" + logTail());
       }
     }
   }
@@ -105,8 +108,8 @@ final class DemoProcess implements AutoCloseable {
   private static void terminate(Process process) {
     process.destroy();
     try {
-      if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly().waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+      if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        process.destroyForcibly().waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {
       process.destroyForcibly();
@@ -126,7 +129,7 @@ final class DemoProcess implements AutoCloseable {
     }
   }
 
-  private String log() throws IOException {
+  private String logTail() throws IOException {
     List<String> lines =
         new String(Files.readAllBytes(directory.resolve("server.log")), StandardCharsets.UTF_8)
             .lines()

@@ -6,7 +6,7 @@ import io.whence.cli.output.Cells;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.LocalTime;
 import io.whence.v1.MaxTimestampPosition;
 import io.whence.v1.Outcome;
@@ -28,7 +28,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Runs the demo's queries for the offsets in a one-hour time window, and prints the results. Immutable. */
+/**
+ * Runs the demo's queries for the offsets in a one-hour time window, and prints the results.
+ * Immutable.
+ */
 record DemoQueries(Client client, OutputOptions output) {
   static final String ZONE = "Asia/Shanghai";
   private static final int FROM_HOUR = 15;
@@ -39,12 +42,12 @@ record DemoQueries(Client client, OutputOptions output) {
   }
 
   /** Returns the start of the queried hour. */
-  static LocalDateTime start(LocalDate day) {
+  static LocalDateTime windowStart(LocalDate day) {
     return day.atTime(FROM_HOUR, 0);
   }
 
   void showEmbedded(String topic, LocalDate yesterday) {
-    print(resolveHour("embedded", topic, start(yesterday)));
+    print(resolveHour("embedded", topic, windowStart(yesterday)));
   }
 
   /**
@@ -53,12 +56,13 @@ record DemoQueries(Client client, OutputOptions output) {
    * last hour.
    */
   void showArchive(String topic, LocalDate yesterday) {
-    ResolveWindowResponse yesterdayResponse = resolveHour("sample", topic, start(yesterday));
+    ResolveWindowResponse yesterdayResponse = resolveHour("sample", topic, windowStart(yesterday));
     if (hasMatches(yesterdayResponse)) {
       print(yesterdayResponse);
       return;
     }
-    output.line("  yesterday, source sample, topic " + topic + ": " + outcomes(yesterdayResponse));
+    output.line(
+        "  yesterday, source sample, topic " + topic + ": " + describeNoMatches(yesterdayResponse));
     OptionalLong maxTimestampMs = maxTimestampMs(topic);
     if (maxTimestampMs.isEmpty()) {
       return;
@@ -71,7 +75,8 @@ record DemoQueries(Client client, OutputOptions output) {
     output.line("");
     LocalDateTime end =
         Instant.ofEpochMilli(maxTimestampMs.getAsLong()).atZone(ZoneId.of(ZONE)).toLocalDateTime();
-    ResolveWindowResponse lastDayResponse = resolveHour("sample", topic, start(lastFullDay(end)));
+    ResolveWindowResponse lastDayResponse =
+        resolveHour("sample", topic, windowStart(lastFullDay(end)));
     print(
         hasMatches(lastDayResponse)
             ? lastDayResponse
@@ -79,7 +84,8 @@ record DemoQueries(Client client, OutputOptions output) {
   }
 
   /**
-   * Returns the last full day in a log whose newest record is at {@code end}. A day is treated as full if the log extends to at least 23:00 on that day.
+   * Returns the last full day in a log whose newest record is at {@code end}. A day is treated as
+   * full if the log extends to at least 23:00 on that day.
    */
   private static LocalDate lastFullDay(LocalDateTime end) {
     return end.plusHours(1).toLocalDate().minusDays(1);
@@ -89,14 +95,14 @@ record DemoQueries(Client client, OutputOptions output) {
     WindowQuery.Builder query =
         WindowQuery.newBuilder()
             .setTopic(topic)
-            .setFrom(local(from))
-            .setTo(local(from.plusHours(1)));
+            .setFrom(toTimePoint(from))
+            .setTo(toTimePoint(from.plusHours(1)));
     ResolveWindowRequest request =
         ResolveWindowRequest.newBuilder().setSource(source).addQueries(query).build();
     return client.resolver(r -> r.resolveWindow(request));
   }
 
-  private static TimePoint local(LocalDateTime time) {
+  private static TimePoint toTimePoint(LocalDateTime time) {
     return TimePoint.newBuilder()
         .setLocalTime(LocalTime.newBuilder().setDateTime(time + ":00").setZone(ZONE))
         .build();
@@ -122,23 +128,24 @@ record DemoQueries(Client client, OutputOptions output) {
   }
 
   private static boolean hasMatches(ResolveWindowResponse response) {
-    return answers(response).stream().anyMatch(a -> a.getOutcome() == Outcome.OUTCOME_FOUND);
+    return partitionResults(response).stream()
+        .anyMatch(a -> a.getOutcome() == Outcome.OUTCOME_FOUND);
   }
 
-  private static List<WindowAnswer> answers(ResolveWindowResponse response) {
+  private static List<WindowAnswer> partitionResults(ResolveWindowResponse response) {
     return response.getResultsList().stream()
         .flatMap(result -> result.getAnswersList().stream())
         .toList();
   }
 
-  private static String outcomes(ResolveWindowResponse response) {
+  private static String describeNoMatches(ResolveWindowResponse response) {
     List<String> outcomeLabels =
-        answers(response).stream()
+        partitionResults(response).stream()
             .map(a -> Cells.outcome(a.getOutcome()).text())
             .distinct()
             .toList();
     return "nothing found in "
-        + TopicWords.count(answers(response).size(), "partition")
+        + TopicSummaryText.count(partitionResults(response).size(), "partition")
         + " ("
         + String.join(", ", outcomeLabels)
         + ")";
@@ -149,7 +156,7 @@ record DemoQueries(Client client, OutputOptions output) {
     Tally failures = new Tally();
     for (WindowQueryResult result : response.getResultsList()) {
       table.print(response.getSource(), result, "read uncommitted");
-      WindowTable.count(result, failures);
+      WindowTable.addToTally(result, failures);
     }
     failures.printFailures(output);
   }

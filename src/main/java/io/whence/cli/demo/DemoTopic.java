@@ -15,7 +15,10 @@ import java.time.Instant;
 final class DemoTopic {
   private DemoTopic() {}
 
-  /** Creates the topic in {@code source} (a Kafka cluster or the server's embedded log storage), appends the sample records, and returns their count. */
+  /**
+   * Creates the topic in {@code source} (a Kafka cluster or the server's embedded log storage),
+   * appends the sample records, and returns their count.
+   */
   static long fill(Client client, String source, String name, Instant now, OutputOptions output)
       throws IOException {
     CreateTopicRequest topic =
@@ -33,7 +36,7 @@ final class DemoTopic {
       Tally failures = new Tally();
       response.getResultsList().stream()
           .filter(result -> result.hasError())
-          .forEach(result -> failures.failed("", result.getPartition(), result.getError()));
+          .forEach(result -> failures.addFailure("", result.getPartition(), result.getError()));
       failures.printFailures(output);
       if (failures.exitCode() == ExitCode.SOME_FAILED) {
         throw new IOException("the server rejected the sample records");

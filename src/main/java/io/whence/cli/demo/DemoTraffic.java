@@ -15,23 +15,24 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Generates four days of order records for a fictional shop in Shanghai. Traffic is low at night and peaks in the afternoon, and some records arrive out of timestamp order. The output is deterministic for a given current time, and no timestamp is in the future.
- * Not thread-safe.
+ * Generates four days of order records for a fictional shop in Shanghai. Traffic is low at night
+ * and peaks in the afternoon, and some records arrive out of timestamp order. The output is
+ * deterministic for a given current time, and no timestamp is in the future. Not thread-safe.
  */
 final class DemoTraffic {
   static final int PARTITIONS = 12;
 
   /** A partition without records in the last 60 hours. */
-  static final int IDLE = 9;
+  static final int IDLE_PARTITION = 9;
 
   /** A partition that receives records only at night. */
-  static final int NIGHTLY = 10;
+  static final int NIGHTLY_PARTITION = 10;
 
   /** A partition without any records. */
-  static final int EMPTY = 11;
+  static final int EMPTY_PARTITION = 11;
 
   private static final ZoneId ZONE = ZoneId.of("Asia/Shanghai");
-  private static final Duration SPAN = Duration.ofDays(4);
+  private static final Duration TOTAL_DURATION = Duration.ofDays(4);
   private static final Duration IDLE_DURATION = Duration.ofHours(60);
   private static final long SEED = 20_240_309L;
   private static final int BATCH_RECORDS = 500;
@@ -74,14 +75,17 @@ final class DemoTraffic {
 
   private List<Order> orders() {
     List<Order> orders = new ArrayList<>();
-    Instant start = now.minus(SPAN);
+    Instant start = now.minus(TOTAL_DURATION);
     for (Instant minute = start; minute.isBefore(now); minute = minute.plusSeconds(60)) {
       ZonedDateTime local = minute.atZone(ZONE);
       for (int i = random.nextInt(2 * rate(local) + 1); i > 0; i--) {
-        add(orders, minute.toEpochMilli() + random.nextInt(60_000), random.nextInt(IDLE + 1));
+        add(
+            orders,
+            minute.toEpochMilli() + random.nextInt(60_000),
+            random.nextInt(IDLE_PARTITION + 1));
       }
       if (local.getHour() == 2 && local.getMinute() < 20) {
-        add(orders, minute.toEpochMilli() + random.nextInt(1_000), NIGHTLY);
+        add(orders, minute.toEpochMilli() + random.nextInt(1_000), NIGHTLY_PARTITION);
       }
     }
     orders.sort(Comparator.comparingLong(Order::arrivalMs));
@@ -97,14 +101,16 @@ final class DemoTraffic {
 
   private void add(List<Order> orders, long timestampMs, int partition) {
     long arrivalMs = timestampMs + delayMs();
-    boolean idle = partition == IDLE && timestampMs > now.minus(IDLE_DURATION).toEpochMilli();
+    boolean idle =
+        partition == IDLE_PARTITION && timestampMs > now.minus(IDLE_DURATION).toEpochMilli();
     if (arrivalMs < now.toEpochMilli() && !idle) {
       orders.add(new Order(arrivalMs, timestampMs, partition, random.nextInt(1_000_000)));
     }
   }
 
   /**
-   * Returns a random arrival delay. Most orders arrive almost immediately, 10% are delayed by up to 20 seconds, and 1% by up to 15 minutes.
+   * Returns a random arrival delay. Most orders arrive almost immediately, 10% are delayed by up to
+   * 20 seconds, and 1% by up to 15 minutes.
    */
   private long delayMs() {
     int percentile = random.nextInt(100);

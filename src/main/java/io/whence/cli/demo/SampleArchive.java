@@ -16,9 +16,9 @@ import java.util.zip.GZIPInputStream;
  * Unpacks a broker's log directory from a {@code .tar.gz} file in v7 or ustar format, without GNU
  * or pax long names. Rejects links and entries outside the target directory.
  *
- * <p>Each tar entry starts with a header, which is a 512-byte block with the name at byte offset 0, the size at 124 and the
- * modification time at 136 (both octal text), the type at 156 and the name prefix at 345. The
- * contents follow, padded to whole blocks.
+ * <p>Each tar entry starts with a header, which is a 512-byte block with the name at byte offset 0,
+ * the size at 124 and the modification time at 136 (both octal text), the type at 156 and the name
+ * prefix at 345. The contents follow, padded to whole blocks.
  */
 final class SampleArchive {
   private static final int BLOCK_BYTES = 512;
@@ -38,7 +38,7 @@ final class SampleArchive {
     Files.createDirectories(target);
     try (InputStream in =
         new GZIPInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-      for (byte[] header = block(in); header[0] != 0; header = block(in)) {
+      for (byte[] header = readBlock(in); header[0] != 0; header = readBlock(in)) {
         unpackEntry(in, header, target);
       }
     }
@@ -50,17 +50,18 @@ final class SampleArchive {
     if (!path.startsWith(target)) {
       throw new IOException("archive entry points outside the target directory: " + name(header));
     }
-    long size = number(header, SIZE_OFFSET);
+    long size = parseOctalField(header, SIZE_OFFSET);
     switch (header[TYPE_OFFSET]) {
       case '5' -> Files.createDirectories(path);
       case '0', 0 -> {
         Files.createDirectories(path.toAbsolutePath().getParent());
-        byte[] contents = bytes(in, Math.toIntExact(size));
+        byte[] contents = readBytes(in, Math.toIntExact(size));
         Files.write(path, contents);
-        Files.setLastModifiedTime(path, FileTime.fromMillis(number(header, MTIME_OFFSET) * 1_000));
-        bytes(in, padding(size));
+        Files.setLastModifiedTime(
+            path, FileTime.fromMillis(parseOctalField(header, MTIME_OFFSET) * 1_000));
+        readBytes(in, padding(size));
       }
-      case 'x', 'g' -> bytes(in, Math.toIntExact(size) + padding(size));
+      case 'x', 'g' -> readBytes(in, Math.toIntExact(size) + padding(size));
       default -> throw new IOException("archive entry is neither a file nor a directory: " + path);
     }
   }
@@ -73,13 +74,13 @@ final class SampleArchive {
   }
 
   private static String name(byte[] header) {
-    String name = text(header, 0, NAME_BYTES);
-    boolean ustar = text(header, MAGIC_OFFSET, 6).equals("ustar");
-    String prefix = ustar ? text(header, PREFIX_OFFSET, PREFIX_BYTES) : "";
+    String name = parseTextField(header, 0, NAME_BYTES);
+    boolean ustar = parseTextField(header, MAGIC_OFFSET, 6).equals("ustar");
+    String prefix = ustar ? parseTextField(header, PREFIX_OFFSET, PREFIX_BYTES) : "";
     return prefix.isEmpty() ? name : prefix + "/" + name;
   }
 
-  private static String text(byte[] header, int start, int length) {
+  private static String parseTextField(byte[] header, int start, int length) {
     int end = start;
     while (end < start + length && header[end] != 0) {
       end++;
@@ -87,8 +88,8 @@ final class SampleArchive {
     return new String(header, start, end - start, StandardCharsets.UTF_8);
   }
 
-  private static long number(byte[] header, int start) throws IOException {
-    String octal = text(header, start, NUMBER_BYTES).strip();
+  private static long parseOctalField(byte[] header, int start) throws IOException {
+    String octal = parseTextField(header, start, NUMBER_BYTES).strip();
     try {
       return octal.isEmpty() ? 0 : Long.parseLong(octal, 8);
     } catch (NumberFormatException e) {
@@ -100,11 +101,11 @@ final class SampleArchive {
     return (int) ((BLOCK_BYTES - size % BLOCK_BYTES) % BLOCK_BYTES);
   }
 
-  private static byte[] block(InputStream in) throws IOException {
-    return bytes(in, BLOCK_BYTES);
+  private static byte[] readBlock(InputStream in) throws IOException {
+    return readBytes(in, BLOCK_BYTES);
   }
 
-  private static byte[] bytes(InputStream in, int count) throws IOException {
+  private static byte[] readBytes(InputStream in, int count) throws IOException {
     byte[] bytes = in.readNBytes(count);
     if (bytes.length < count) {
       throw new EOFException("the archive is truncated in the middle of an entry");

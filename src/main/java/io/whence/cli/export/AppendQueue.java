@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Queues the record batches that the replay command copies to a destination topic, until the
  * destination acknowledges them.
  *
- * <p>The reader thread adds one {@link Group} of batches at a time, and the sender threads take
- * batches for their Append requests. To keep each partition in order and free of gaps, a partition
- * has at most one batch in flight, and nothing is sent after a failure. The replay's checkpoint
- * ({@link ReplayState}) advances past a group only after that group and all earlier groups are
- * acknowledged.
+ * <p>The reader thread adds one {@link BatchGroup} of batches at a time, and the sender threads
+ * take batches for their Append requests. To keep each partition in order and free of gaps, a
+ * partition has at most one batch in flight, and nothing is sent after a failure. The replay's
+ * checkpoint ({@link ReplayState}) advances past a group only after that group and all earlier
+ * groups are acknowledged.
  *
  * <p>The blocking methods need no timeout, because they only wait for Append calls, which have
  * deadlines. Thread-safe.
@@ -41,7 +41,7 @@ final class AppendQueue {
   private final ReplayState state;
 
   @GuardedBy("this")
-  private final Queue<Group> groups = new ArrayDeque<>();
+  private final Queue<BatchGroup> groups = new ArrayDeque<>();
 
   @GuardedBy("this")
   private final Set<Integer> inFlightPartitions = new HashSet<>();
@@ -56,7 +56,7 @@ final class AppendQueue {
   @GuardedBy("this")
   private boolean closed;
 
-  /** The records of one {@link Group} that are written to the same destination partition. */
+  /** The records of one {@link BatchGroup} that are written to the same destination partition. */
   static final class Batch {
     final int partition;
     final List<RecordData> records = new ArrayList<>();
@@ -69,12 +69,12 @@ final class AppendQueue {
   }
 
   /** Consecutive input records that fit into one Append request. */
-  static final class Group {
+  static final class BatchGroup {
     /** The batches, keyed by destination partition. */
     final Map<Integer, Batch> batches = new HashMap<>();
 
     /** The next offset to read in each input range once this group is written. */
-    final Map<ExportRange, Long> positions = new HashMap<>();
+    final Map<ExportRange, Long> nextOffsets = new HashMap<>();
 
     final long startNanos = System.nanoTime();
     int records;
@@ -90,7 +90,7 @@ final class AppendQueue {
   }
 
   /** Waits for capacity and adds a group. Returns false if an append has failed. */
-  synchronized boolean add(Group group) throws InterruptedException {
+  synchronized boolean add(BatchGroup group) throws InterruptedException {
     while (groups.size() >= MAX_GROUPS && failure == null) {
       wait();
     }
@@ -125,7 +125,7 @@ final class AppendQueue {
     Set<Integer> blockedPartitions = new HashSet<>(inFlightPartitions);
     int records = 0;
     long bytes = 0;
-    for (Group group : groups) {
+    for (BatchGroup group : groups) {
       for (Batch batch : group.batches.values()) {
         if (!batch.acknowledged
             && blockedPartitions.add(batch.partition)
@@ -154,10 +154,10 @@ final class AppendQueue {
   private void advanceState() {
     while (!groups.isEmpty()
         && groups.element().batches.values().stream().allMatch(batch -> batch.acknowledged)) {
-      Group group = groups.remove();
+      BatchGroup group = groups.remove();
       recordsSinceCheckpoint -= group.records;
       try {
-        state.acknowledge(group.positions, group.records);
+        state.acknowledge(group.nextOffsets, group.records);
       } catch (IOException e) {
         fail(e);
       }

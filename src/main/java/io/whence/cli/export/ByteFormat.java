@@ -15,10 +15,10 @@ enum ByteFormat {
   HEX("an even number of hexadecimal digits"),
   BASE64("base64");
 
-  private final String expected;
+  private final String expectedInputDescription;
 
-  ByteFormat(String expected) {
-    this.expected = expected;
+  ByteFormat(String expectedInputDescription) {
+    this.expectedInputDescription = expectedInputDescription;
   }
 
   /** Returns whether bytes are UTF-8 without control characters other than tabs and line ends. */
@@ -52,7 +52,7 @@ enum ByteFormat {
         case BASE64 -> ByteString.copyFrom(Base64.getDecoder().decode(token));
       };
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("expected " + expected, e);
+      throw new IllegalArgumentException("expected " + expectedInputDescription, e);
     }
   }
 
@@ -68,7 +68,7 @@ enum ByteFormat {
   }
 
   /** Returns whether {@link #format} can represent the bytes. */
-  boolean fits(ByteString bytes) {
+  boolean canFormat(ByteString bytes) {
     return switch (this) {
       case TEXT -> bytes.isValidUtf8();
       case LONG -> bytes.size() == 8;

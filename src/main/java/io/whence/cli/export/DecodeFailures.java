@@ -1,7 +1,7 @@
 package io.whence.cli.export;
 
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.ReadRecord;
 
 /** Counts printed records that could not be decoded. Not thread-safe. */
@@ -13,7 +13,7 @@ final class DecodeFailures {
    * Returns the decoding error of the record's value or, if there is none, of its key. Returns an
    * empty string if neither failed.
    */
-  static String of(ReadRecord record) {
+  static String errorMessage(ReadRecord record) {
     String value = record.getDecodedValue().getError();
     String key = record.getDecodedKey().getError();
     if (!value.isEmpty()) {
@@ -23,7 +23,7 @@ final class DecodeFailures {
   }
 
   void add(String topic, int partition, ReadRecord record) {
-    String error = of(record);
+    String error = errorMessage(record);
     if (!error.isEmpty() && count++ == 0) {
       firstFailure =
           "%s partition %s offset %s, %s%s"
@@ -40,7 +40,7 @@ final class DecodeFailures {
     if (count > 0) {
       output.warn(
           "could not decode "
-              + TopicWords.count(count, "record")
+              + TopicSummaryText.count(count, "record")
               + " and printed the bytes instead; the first is "
               + firstFailure);
     }

@@ -9,7 +9,7 @@ import io.whence.cli.options.Client;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.cli.serverless.LocalChannel;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResult;
@@ -69,11 +69,11 @@ final class Destination implements AutoCloseable {
     String policy = settings.getOrDefault("cleanup.policy", "delete");
     compacted = policy.contains("compact");
     logAppendTime = "LogAppendTime".equals(settings.get("message.timestamp.type"));
-    maxMessageBytes = limit("max.message.bytes");
-    retentionMs = policy.contains("delete") ? limit("retention.ms") : Long.MAX_VALUE;
-    long maxDifferenceMs = limit("message.timestamp.difference.max.ms");
-    maxAgeMs = Math.min(maxDifferenceMs, limit("message.timestamp.before.max.ms"));
-    maxAheadMs = Math.min(maxDifferenceMs, limit("message.timestamp.after.max.ms"));
+    maxMessageBytes = numericSetting("max.message.bytes");
+    retentionMs = policy.contains("delete") ? numericSetting("retention.ms") : Long.MAX_VALUE;
+    long maxDifferenceMs = numericSetting("message.timestamp.difference.max.ms");
+    maxAgeMs = Math.min(maxDifferenceMs, numericSetting("message.timestamp.before.max.ms"));
+    maxAheadMs = Math.min(maxDifferenceMs, numericSetting("message.timestamp.after.max.ms"));
   }
 
   /**
@@ -100,7 +100,7 @@ final class Destination implements AutoCloseable {
   }
 
   /** Returns a numeric topic setting, or {@code Long.MAX_VALUE} if it is negative or unknown. */
-  private long limit(String setting) {
+  private long numericSetting(String setting) {
     return Optional.ofNullable(Longs.tryParse(settings.getOrDefault(setting, "")))
         .filter(value -> value >= 0)
         .orElse(Long.MAX_VALUE);
@@ -127,7 +127,7 @@ final class Destination implements AutoCloseable {
    * Returns whether the original and destination topics must have the same partition count, which
    * is the case unless the user has set {@code --partition-by}.
    */
-  boolean comparesPartitionCounts() {
+  boolean requiresEqualPartitionCounts() {
     return options.partitioning == null;
   }
 
@@ -143,7 +143,7 @@ final class Destination implements AutoCloseable {
           "%s has %s and %s has %s; add --partition-by key to place records by their keys"
               .formatted(
                   originalTopic.getTopic(),
-                  TopicWords.count(originalTopic.getPartitionCount(), "partition"),
+                  TopicSummaryText.count(originalTopic.getPartitionCount(), "partition"),
                   topic.getTopic(),
                   topic.getPartitionCount()));
     }
@@ -153,15 +153,15 @@ final class Destination implements AutoCloseable {
    * Returns the destination partition of a record. With {@code --partition-by key}, a record
    * without a key is assigned by its original partition number.
    */
-  int partition(Copy copy) {
+  int partition(ReplayRecord copy) {
     int count = topic.getPartitionCount();
     if (options.partitioning == Partitioning.key) {
       return copy.data().hasKey()
           ? KeyPartitioner.partition(copy.data().getKey(), count)
           : Math.max(0, copy.partition()) % count;
     }
-    if (copy.partition() == Copy.NO_PARTITION) {
-      throw rejected(copy, "has no partition; add one, or use --partition-by key");
+    if (copy.partition() == ReplayRecord.NO_PARTITION) {
+      throw rejectionError(copy, "has no partition; add one, or use --partition-by key");
     }
     requirePartition(copy.partition(), copy.location());
     return copy.partition();
@@ -178,10 +178,10 @@ final class Destination implements AutoCloseable {
   }
 
   /** Returns the record to append, or throws if the topic would reject it. */
-  RecordData prepare(Copy copy) {
+  RecordData prepare(ReplayRecord copy) {
     RecordData original = copy.data();
     if (compacted && !original.hasKey()) {
-      throw rejected(
+      throw rejectionError(
           copy,
           "has no key, which the compacted topic "
               + topic.getTopic()
@@ -190,10 +190,10 @@ final class Destination implements AutoCloseable {
     if (options.timestamps == Timestamps.keep && !logAppendTime) {
       checkTimestamp(copy);
     }
-    if (maxBytes(original) + BATCH_HEADER_BYTES > maxMessageBytes
+    if (maxRecordBytes(original) + BATCH_HEADER_BYTES > maxMessageBytes
         && compression == Compression.COMPRESSION_NONE
-        && batchBytes(original) > maxMessageBytes) {
-      throw rejected(
+        && singleRecordBatchBytes(original) > maxMessageBytes) {
+      throw rejectionError(
           copy,
           "exceeds max.message.bytes=%s of %s; raise that setting, or add --compression zstd"
               .formatted(maxMessageBytes, topic.getTopic()));
@@ -204,7 +204,7 @@ final class Destination implements AutoCloseable {
   }
 
   /** Returns an upper bound of a record's size, both in a request and in a Kafka batch. */
-  static int maxBytes(RecordData record) {
+  static int maxRecordBytes(RecordData record) {
     int size = RECORD_OVERHEAD_BYTES + record.getKey().size() + record.getValue().size();
     for (int i = 0; i < record.getHeadersCount(); i++) {
       RecordHeader header = record.getHeaders(i);
@@ -215,7 +215,7 @@ final class Destination implements AutoCloseable {
   }
 
   /** Returns the size of an uncompressed Kafka batch that holds only this record. */
-  private static int batchBytes(RecordData record) {
+  private static int singleRecordBatchBytes(RecordData record) {
     // The attributes, timestamp delta and offset delta take one byte each.
     int size =
         3
@@ -234,7 +234,7 @@ final class Destination implements AutoCloseable {
     return CodedOutputStream.computeSInt32SizeNoTag(bytes) + bytes;
   }
 
-  private void checkTimestamp(Copy copy) {
+  private void checkTimestamp(ReplayRecord copy) {
     if (!copy.data().hasTimestampMs()) {
       if (!warnedOfMissingTimestamp) {
         warnedOfMissingTimestamp = true;
@@ -246,7 +246,7 @@ final class Destination implements AutoCloseable {
     }
     long ageMs = System.currentTimeMillis() - copy.data().getTimestampMs();
     if (ageMs > maxAgeMs || -ageMs > maxAheadMs) {
-      throw rejected(
+      throw rejectionError(
           copy,
           "has a timestamp outside message.timestamp.%s.max.ms of %s; raise that setting, or add --timestamps now"
               .formatted(ageMs > 0 ? "before" : "after", topic.getTopic()));
@@ -259,7 +259,7 @@ final class Destination implements AutoCloseable {
     }
   }
 
-  private static BadInputException rejected(Copy copy, String problem) {
+  private static BadInputException rejectionError(ReplayRecord copy, String problem) {
     return new BadInputException("--to-topic", copy.location() + ": the record " + problem);
   }
 

@@ -74,7 +74,8 @@ final class DestinationOptions {
   @Option(
       names = "--timestamps",
       paramLabel = "WHICH",
-      description = "Record timestamps: keep (the original ones; default) or now (the current time).")
+      description =
+          "Record timestamps: keep (the original ones; default) or now (the current time).")
   Timestamps timestamps = Timestamps.keep;
 
   @Option(
@@ -126,7 +127,7 @@ final class DestinationOptions {
       return Destination.open(connect(bootstrap, inputClient.timeout(), output), "", this, output);
     } catch (BadInputException e) {
       throw new BadInputException(
-          withDestinationOptions(e.field()), withDestinationOptions(e.getMessage()));
+          withDestinationOptions(e.optionName()), withDestinationOptions(e.getMessage()));
     } catch (BrokerUnreachableException e) {
       output.warn(
           "cannot connect to the destination; check --to-bootstrap-server and --to-command-config");

@@ -9,7 +9,7 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.IsolationLevel;
@@ -74,13 +74,13 @@ public final class ExportCommand implements Callable<Integer> {
       ExportRecordsRequest request =
           selection.request(server.source(), isolation, plan.fromMs, plan.toMs);
       long records = export(client, plan, request);
-      note(summary(records, plan, isolation));
+      warn(summary(records, plan, isolation));
       PartitionSet blockedPartitions =
           merge || records < selection.limit()
               ? selection.partitionsBlockedByTransactions(client, request, plan)
               : new PartitionSet();
       if (!blockedPartitions.isEmpty()) {
-        note("the export is incomplete: " + Selection.describeBlockedPartitions(blockedPartitions));
+        warn("the export is incomplete: " + Selection.describeBlockedPartitions(blockedPartitions));
       }
       if (!blockedPartitions.isEmpty() || plan.tally.hasFailures()) {
         return ExitCode.SOME_FAILED;
@@ -90,16 +90,16 @@ public final class ExportCommand implements Callable<Integer> {
       }
       return records == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
     } catch (StandardOutput.ClosedPipeException e) {
-      return StandardOutput.CLOSED_PIPE;
+      return StandardOutput.CLOSED_PIPE_EXIT_CODE;
     } catch (IOException e) {
-      note("the export is incomplete: " + e.getMessage());
+      warn("the export is incomplete: " + e.getMessage());
       return ExitCode.SOME_FAILED;
     }
   }
 
   private static String summary(long records, ExportPlan plan, IsolationLevel isolation) {
     return "exported "
-        + TopicWords.count(records, "record")
+        + TopicSummaryText.count(records, "record")
         + plan.eventTimeSuffix()
         + (isolation == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED
             ? ", read committed"
@@ -126,13 +126,13 @@ public final class ExportCommand implements Callable<Integer> {
               progress,
               merge ? Long.MAX_VALUE : limit);
       try {
-        search(reader, baseRequest, plan, plan.earlier);
+        searchForLateRecords(reader, baseRequest, plan, plan.unsearchedBefore);
         reader.read(baseRequest, plan.ranges);
-        search(reader, baseRequest, plan, plan.later);
+        searchForLateRecords(reader, baseRequest, plan, plan.unsearchedAfter);
       } catch (CallFailedException e) {
         // With --merge, nothing is printed until every record has been read.
         if (!merge && reader.records() > 0) {
-          note("the export is incomplete");
+          warn("the export is incomplete");
         }
         throw e;
       }
@@ -151,14 +151,17 @@ public final class ExportCommand implements Callable<Integer> {
         format,
         selection.filters.decoding,
         base64,
-        !plan.eventTimes.isEmpty(),
+        !plan.eventTimeFields.isEmpty(),
         times,
         output());
   }
 
   /** Reads ranges in which only records with out-of-order timestamps can match the window. */
-  private void search(
-      ExportReader reader, ExportRecordsRequest baseRequest, ExportPlan plan, List<ExportRange> ranges)
+  private void searchForLateRecords(
+      ExportReader reader,
+      ExportRecordsRequest baseRequest,
+      ExportPlan plan,
+      List<ExportRange> ranges)
       throws IOException, InterruptedException {
     if (!reader.reachedLimit()) {
       selection.announceSearch(plan, ranges);
@@ -166,7 +169,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private void note(String text) {
+  private void warn(String text) {
     output().warn(text);
   }
 

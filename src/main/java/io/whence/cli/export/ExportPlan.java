@@ -31,7 +31,7 @@ final class ExportPlan {
   /**
    * The unsearched offsets before the resolved ranges. The export reads them to find late records.
    */
-  final List<ExportRange> earlier = new ArrayList<>();
+  final List<ExportRange> unsearchedBefore = new ArrayList<>();
 
   /** The offset ranges that the server resolved the window to. */
   final List<ExportRange> ranges = new ArrayList<>();
@@ -39,15 +39,15 @@ final class ExportPlan {
   /**
    * The unsearched offsets after the resolved ranges. The export reads them to find late records.
    */
-  final List<ExportRange> later = new ArrayList<>();
+  final List<ExportRange> unsearchedAfter = new ArrayList<>();
 
   /** Offsets at or above the last stable offset, which a read-committed export cannot print. */
-  final List<ExportRange> unstable = new ArrayList<>();
+  final List<ExportRange> unstableRanges = new ArrayList<>();
 
   /** Partitions that must be read in full, because the server could not resolve the window. */
   final PartitionSet fullScanPartitions = new PartitionSet();
 
-  /** The log start offset of each partition. The keys come from {@link #partition}. */
+  /** The log start offset of each partition. The keys come from {@link #partitionKey}. */
   private final Map<ExportRange, Long> logStarts = new LinkedHashMap<>();
 
   /** Partitions in which retention may have deleted records of the window. */
@@ -63,13 +63,13 @@ final class ExportPlan {
    * The record fields from which the event time (a timestamp in the key, value or a header) is
    * read. Empty if the window applies to Kafka's record timestamps.
    */
-  final Set<String> eventTimes = new TreeSet<>();
+  final Set<String> eventTimeFields = new TreeSet<>();
 
   /** Whether the window applies to an event time for which the server has no index. */
   boolean unindexedEventTime;
 
   /** Offsets that could contain late records, but that a bounded export does not read. */
-  final List<ExportRange> skipped = new ArrayList<>();
+  final List<ExportRange> skippedRanges = new ArrayList<>();
 
   /** The server's estimate of the average bytes per offset, keyed by partition. */
   private final Map<ExportRange, Double> bytesPerOffset = new HashMap<>();
@@ -83,22 +83,24 @@ final class ExportPlan {
   }
 
   /** Returns a map key for the range's partition: a copy of the range with its offsets cleared. */
-  static ExportRange partition(ExportRange range) {
+  static ExportRange partitionKey(ExportRange range) {
     return range.toBuilder().clearStartOffset().clearEndOffset().build();
   }
 
   /** Returns whether the window is open at both ends, so that it selects whole logs. */
-  boolean isUnbounded() {
-    return isUnbounded(fromMs, toMs);
+  boolean hasNoTimeLimits() {
+    return hasNoTimeLimits(fromMs, toMs);
   }
 
-  static boolean isUnbounded(long fromMs, long toMs) {
+  static boolean hasNoTimeLimits(long fromMs, long toMs) {
     return fromMs == 0 && toMs == Long.MAX_VALUE;
   }
 
   /** Returns " by event time FIELD", or an empty string for record timestamps. */
   String eventTimeSuffix() {
-    return eventTimes.isEmpty() ? "" : " by event time " + String.join(" and ", eventTimes);
+    return eventTimeFields.isEmpty()
+        ? ""
+        : " by event time " + String.join(" and ", eventTimeFields);
   }
 
   /** Describes the number of offsets in ranges, and their size if it is known. */
@@ -108,7 +110,7 @@ final class ExportPlan {
     for (ExportRange range : offsetRanges) {
       long length = range.getEndOffset() - range.getStartOffset();
       offsets += length;
-      bytes += (double) length * bytesPerOffset.getOrDefault(partition(range), 0.0);
+      bytes += (double) length * bytesPerOffset.getOrDefault(partitionKey(range), 0.0);
     }
     return ScanSize.of(offsets, bytes);
   }
@@ -132,27 +134,31 @@ final class ExportPlan {
    * Trims all ranges to the offsets from {@code start} (inclusive), which is computed for each
    * partition, to {@code end} (exclusive).
    */
-  void clip(ToLongFunction<ExportRange> start, long end) {
-    for (List<ExportRange> list : List.of(earlier, ranges, later, unstable, skipped)) {
+  void trimRanges(ToLongFunction<ExportRange> start, long end) {
+    for (List<ExportRange> list :
+        List.of(unsearchedBefore, ranges, unsearchedAfter, unstableRanges, skippedRanges)) {
       List<ExportRange> unclipped = List.copyOf(list);
       list.clear();
       for (ExportRange range : unclipped) {
         addRange(
             list,
             range,
-            Math.max(range.getStartOffset(), start.applyAsLong(partition(range))),
+            Math.max(range.getStartOffset(), start.applyAsLong(partitionKey(range))),
             Math.min(range.getEndOffset(), end));
       }
     }
   }
 
-  /** Merges {@link #earlier}, {@link #ranges} and {@link #later} into one range per partition. */
+  /**
+   * Merges {@link #unsearchedBefore}, {@link #ranges} and {@link #unsearchedAfter} into one range
+   * per partition.
+   */
   List<ExportRange> mergedRanges() {
     Map<ExportRange, ExportRange> merged = new LinkedHashMap<>();
-    for (List<ExportRange> list : List.of(earlier, ranges, later)) {
+    for (List<ExportRange> list : List.of(unsearchedBefore, ranges, unsearchedAfter)) {
       for (ExportRange range : list) {
         merged.merge(
-            partition(range),
+            partitionKey(range),
             range,
             (first, last) -> first.toBuilder().setEndOffset(last.getEndOffset()).build());
       }
@@ -192,17 +198,17 @@ final class ExportPlan {
     addRange(ranges, partition, start, Math.min(end, readableEnd));
     long unsearchedEnd = Math.min(unsearched.getEndOffset(), readableEnd);
     addRange(
-        allowBounded ? skipped : earlier,
+        allowBounded ? skippedRanges : unsearchedBefore,
         partition,
         unsearched.getStartOffset(),
         Math.min(unsearchedEnd, start));
     addRange(
-        allowBounded ? skipped : later,
+        allowBounded ? skippedRanges : unsearchedAfter,
         partition,
         Math.max(unsearched.getStartOffset(), end),
         unsearchedEnd);
     addRange(
-        unstable,
+        unstableRanges,
         partition,
         readableEnd,
         allowBounded ? end : Math.max(end, unsearched.getEndOffset()));

@@ -46,7 +46,7 @@ final class ExportPlanner {
    * The ResolveWindow result of each partition. Each key is an ExportRange that has only its topic
    * and partition set.
    */
-  private final Map<ExportRange, WindowAnswer> answers = new LinkedHashMap<>();
+  private final Map<ExportRange, WindowAnswer> partitionResults = new LinkedHashMap<>();
 
   ExportPlanner(Client client, ResolveWindowRequest request, SearchOptions search) {
     this.client = client;
@@ -60,26 +60,27 @@ final class ExportPlanner {
     request
         .getQueriesList()
         .forEach(query -> topics.computeIfAbsent(query.getTopic(), this::describe));
-    ExportPlan plan = locate();
-    answers.forEach(
+    ExportPlan plan = resolveWidenedWindow();
+    partitionResults.forEach(
         (partition, answer) -> {
           if (answer.hasError()) {
-            plan.tally.failed(partition.getTopic(), partition.getPartition(), answer.getError());
+            plan.tally.addFailure(
+                partition.getTopic(), partition.getPartition(), answer.getError());
           }
         });
-    answers.values().removeIf(WindowAnswer::hasError);
+    partitionResults.values().removeIf(WindowAnswer::hasError);
     if (request.getIsolationLevel() == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED) {
       // Read the last stable offsets after the window is resolved. Otherwise, newly produced
       // records could appear to belong to an open transaction.
-      bounds(select(answer -> true), request.getIsolationLevel(), plan)
+      bounds(partitionsMatching(answer -> true), request.getIsolationLevel(), plan)
           .forEach(
               (partition, bounds) ->
                   plan.add(
                       partition,
-                      Objects.requireNonNull(answers.get(partition)),
+                      Objects.requireNonNull(partitionResults.get(partition)),
                       bounds.getEndOffset()));
     } else {
-      answers.forEach((partition, answer) -> plan.add(partition, answer, Long.MAX_VALUE));
+      partitionResults.forEach((partition, answer) -> plan.add(partition, answer, Long.MAX_VALUE));
     }
     return plan;
   }
@@ -89,7 +90,7 @@ final class ExportPlanner {
    * include records whose timestamps are out of order ({@code --max-lateness}) or differ from their
    * event time ({@code --event-time}). Returns a plan that has no ranges yet.
    */
-  private ExportPlan locate() throws InterruptedException {
+  private ExportPlan resolveWidenedWindow() throws InterruptedException {
     OptionalLong latenessMs = search.lateness.millis();
     boolean unindexedEventTime = selectsByUnindexedTime();
     ResolveWindowRequest.Builder widened = request.toBuilder();
@@ -113,11 +114,11 @@ final class ExportPlanner {
     topics.values().stream()
         .map(topic -> unindexedEventTime ? search.eventTime() : topic.getEventTime())
         .filter(field -> !field.isEmpty())
-        .forEach(plan.eventTimes::add);
-    collect(results, plan);
+        .forEach(plan.eventTimeFields::add);
+    storeResults(results, plan);
     retry(widenedWindow, plan);
     fallBackToFullScans(
-        ExportPlan.isUnbounded(widenedWindow.getFromMs(), widenedWindow.getToMs()), plan);
+        ExportPlan.hasNoTimeLimits(widenedWindow.getFromMs(), widenedWindow.getToMs()), plan);
     return plan;
   }
 
@@ -172,14 +173,17 @@ final class ExportPlanner {
     return client.resolver(stub -> stub.resolveWindow(window.build())).getResultsList();
   }
 
-  private void collect(List<WindowQueryResult> results, ExportPlan plan) {
+  private void storeResults(List<WindowQueryResult> results, ExportPlan plan) {
     for (WindowQueryResult result : results) {
       if (result.hasError()) {
-        plan.tally.failed(result.getTopic(), result.getError());
+        plan.tally.addFailure(result.getTopic(), result.getError());
       }
       result
           .getAnswersList()
-          .forEach(answer -> answers.put(key(result.getTopic(), answer.getPartition()), answer));
+          .forEach(
+              answer ->
+                  partitionResults.put(
+                      partitionKey(result.getTopic(), answer.getPartition()), answer));
     }
   }
 
@@ -188,7 +192,7 @@ final class ExportPlanner {
     int previousCount = Integer.MAX_VALUE;
     while (true) {
       Map<String, List<Integer>> pending =
-          select(answer -> answer.getError().getRetriable() && !needsScan(answer));
+          partitionsMatching(answer -> answer.getError().getRetriable() && !needsScan(answer));
       int count = pending.values().stream().mapToInt(List::size).sum();
       if (count == 0 || count >= previousCount) {
         return;
@@ -200,7 +204,7 @@ final class ExportPlanner {
           (topic, partitions) ->
               next.addQueriesBuilder().setTopic(topic).addAllPartitions(partitions));
       setTimes(next, widenedWindow.getFromMs(), widenedWindow.getToMs());
-      collect(resolve(next), plan);
+      storeResults(resolve(next), plan);
     }
   }
 
@@ -209,15 +213,15 @@ final class ExportPlanner {
     // no window, so the export reads the whole log.
     Predicate<WindowAnswer> needsWholeLog =
         answer -> needsScan(answer) || (unbounded && !answer.hasError());
-    Map<String, List<Integer>> unresolved = select(needsWholeLog);
-    answers.values().removeIf(needsWholeLog);
+    Map<String, List<Integer>> unresolved = partitionsMatching(needsWholeLog);
+    partitionResults.values().removeIf(needsWholeLog);
     bounds(unresolved, IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED, plan)
         .forEach(
             (partition, bounds) -> {
               if (!unbounded) {
                 plan.fullScanPartitions.add(partition.getTopic(), partition.getPartition());
               }
-              answers.put(partition, fullScanResult(bounds));
+              partitionResults.put(partition, fullScanResult(bounds));
             });
   }
 
@@ -261,13 +265,13 @@ final class ExportPlanner {
     for (TimestampQueryResult result :
         client.resolver(stub -> stub.resolveTimestamp(latest.build())).getResultsList()) {
       if (result.hasError()) {
-        plan.tally.failed(result.getTopic(), result.getError());
+        plan.tally.addFailure(result.getTopic(), result.getError());
       }
       for (TimestampAnswer answer : result.getAnswersList()) {
         if (answer.hasError()) {
-          plan.tally.failed(result.getTopic(), answer.getPartition(), answer.getError());
+          plan.tally.addFailure(result.getTopic(), answer.getPartition(), answer.getError());
         } else {
-          bounds.put(key(result.getTopic(), answer.getPartition()), answer.getBounds());
+          bounds.put(partitionKey(result.getTopic(), answer.getPartition()), answer.getBounds());
         }
       }
     }
@@ -275,9 +279,9 @@ final class ExportPlanner {
   }
 
   /** Returns the partitions whose result matches the filter, grouped by topic. */
-  private Map<String, List<Integer>> select(Predicate<WindowAnswer> filter) {
+  private Map<String, List<Integer>> partitionsMatching(Predicate<WindowAnswer> filter) {
     Map<String, List<Integer>> selected = new LinkedHashMap<>();
-    answers.forEach(
+    partitionResults.forEach(
         (partition, answer) -> {
           if (filter.test(answer)) {
             selected
@@ -288,7 +292,7 @@ final class ExportPlanner {
     return selected;
   }
 
-  private ExportRange key(String topic, int partition) {
+  private ExportRange partitionKey(String topic, int partition) {
     return ExportRange.newBuilder()
         .setTopic(topic)
         .setTopicId(topics.getOrDefault(topic, TopicSummary.getDefaultInstance()).getTopicId())

@@ -1,7 +1,7 @@
 package io.whence.cli.export;
 
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import java.util.concurrent.TimeUnit;
 
 /** A progress line that is updated a few times per second. Not thread-safe. */
@@ -11,21 +11,21 @@ final class ExportProgress {
 
   private final OutputOptions output;
   private final boolean sharesTerminal;
-  private long shownNanos = System.nanoTime() - INTERVAL_NANOS;
+  private long lastUpdateNanos = System.nanoTime() - INTERVAL_NANOS;
   private boolean visible;
 
   ExportProgress(OutputOptions output) {
     this.output = output;
-    this.sharesTerminal = output.terminal();
+    this.sharesTerminal = output.isTerminal();
   }
 
   void show(long records, double fraction) {
-    if (System.nanoTime() - shownNanos >= INTERVAL_NANOS) {
+    if (System.nanoTime() - lastUpdateNanos >= INTERVAL_NANOS) {
       int filled = (int) (fraction * BAR_COLUMNS);
       String bar = "[" + "#".repeat(filled) + "-".repeat(BAR_COLUMNS - filled) + "] ";
       output.progress(
-          bar + (int) (fraction * 100) + "% read, " + TopicWords.count(records, "record"));
-      shownNanos = System.nanoTime();
+          bar + (int) (fraction * 100) + "% read, " + TopicSummaryText.count(records, "record"));
+      lastUpdateNanos = System.nanoTime();
       visible = true;
     }
   }

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.ExportChunk;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
@@ -38,11 +38,11 @@ final class ExportReader {
   private final Flushable output;
   private final ExportProgress progress;
   private final long limit;
-  private final List<ExportRange> unread = new ArrayList<>();
+  private final List<ExportRange> unreadRanges = new ArrayList<>();
   private long records;
-  private long undecodableOmitted;
-  private long withoutEventTime;
-  private String withoutEventTimeExample = "";
+  private long undecodableRecordCount;
+  private long missingEventTimeCount;
+  private String missingEventTimeExample = "";
   private long responses;
   private long lastResponseNanos;
   private double totalOffsets;
@@ -63,19 +63,19 @@ final class ExportReader {
 
   /** Warns about records that could not be decoded for filtering, or that had no event time. */
   void reportOmissions(ExportRecordsRequest baseRequest, OutputOptions warnings) {
-    if (undecodableOmitted > 0) {
+    if (undecodableRecordCount > 0) {
       warnings.warn(
           "matches may be missing: "
-              + TopicWords.count(undecodableOmitted, "record")
+              + TopicSummaryText.count(undecodableRecordCount, "record")
               + " could not be decoded; to see why, export with --decode and no filter");
     }
-    if (withoutEventTime > 0) {
+    if (missingEventTimeCount > 0) {
       warnings.warn(
           "%s %s without a usable event time; the first is %s"
               .formatted(
                   baseRequest.hasToMs() ? "left out" : "included",
-                  TopicWords.count(withoutEventTime, "record"),
-                  withoutEventTimeExample));
+                  TopicSummaryText.count(missingEventTimeCount, "record"),
+                  missingEventTimeExample));
     }
   }
 
@@ -86,16 +86,16 @@ final class ExportReader {
   /** Passes each matching record of the ranges to the sink exactly once, up to the limit. */
   void read(ExportRecordsRequest baseRequest, List<ExportRange> ranges)
       throws IOException, InterruptedException {
-    unread.addAll(ranges);
+    unreadRanges.addAll(ranges);
     totalOffsets =
         ranges.stream()
             .mapToDouble(range -> (double) (range.getEndOffset() - range.getStartOffset()))
             .sum();
     offsetsRead = 0;
     try {
-      while (!unread.isEmpty() && !reachedLimit()) {
-        call(baseRequest.toBuilder().addAllRanges(unread).setLimit(limit - records).build());
-        unread.removeIf(range -> range.getStartOffset() == range.getEndOffset());
+      while (!unreadRanges.isEmpty() && !reachedLimit()) {
+        call(baseRequest.toBuilder().addAllRanges(unreadRanges).setLimit(limit - records).build());
+        unreadRanges.removeIf(range -> range.getStartOffset() == range.getEndOffset());
       }
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
@@ -133,21 +133,21 @@ final class ExportReader {
     if (!request.getEventTime().isEmpty() && !response.getEventTimeApplied()) {
       throw DecodeOptions.unsupportedByServer("--event-time");
     }
-    undecodableOmitted += response.getUndecodableOmittedCount();
-    if (withoutEventTime == 0) {
-      withoutEventTimeExample = response.getWithoutEventTimeExample();
+    undecodableRecordCount += response.getUndecodableOmittedCount();
+    if (missingEventTimeCount == 0) {
+      missingEventTimeExample = response.getWithoutEventTimeExample();
     }
-    withoutEventTime += response.getWithoutEventTimeCount();
+    missingEventTimeCount += response.getWithoutEventTimeCount();
     try {
       for (ExportChunk chunk : response.getChunksList()) {
-        ExportRange range = unread.get(chunk.getRangeIndex());
+        ExportRange range = unreadRanges.get(chunk.getRangeIndex());
         for (ReadRecord record : chunk.getRecordsList()) {
           sink.accept(range, record);
         }
         sink.advance(range, chunk.getNextOffset());
         records += chunk.getRecordsCount();
         offsetsRead += (double) (chunk.getNextOffset() - range.getStartOffset());
-        unread.set(
+        unreadRanges.set(
             chunk.getRangeIndex(), range.toBuilder().setStartOffset(chunk.getNextOffset()).build());
       }
       output.flush();

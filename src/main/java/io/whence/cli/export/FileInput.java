@@ -88,8 +88,8 @@ final class FileInput implements ReplayInput {
     ReplayFile file = parse();
     Set<String> topics = new TreeSet<>();
     long count = 0;
-    for (Optional<Copy> copy = file.next(); copy.isPresent(); copy = file.next(), count++) {
-      if (destination.comparesPartitionCounts()
+    for (Optional<ReplayRecord> copy = file.next(); copy.isPresent(); copy = file.next(), count++) {
+      if (destination.requiresEqualPartitionCounts()
           && !file.topic().isEmpty()
           && topics.add(file.topic())) {
         comparePartitionCount(file.topic(), destination);
@@ -127,7 +127,9 @@ final class FileInput implements ReplayInput {
       for (ExportRange range : state.remaining()) {
         ReplayFile file = parse();
         long index = 0;
-        for (Optional<Copy> copy = file.next(); copy.isPresent(); copy = file.next(), index++) {
+        for (Optional<ReplayRecord> copy = file.next();
+            copy.isPresent();
+            copy = file.next(), index++) {
           if (index >= range.getStartOffset()) {
             sink.add(copy.get(), range, index);
             progress.show(index, Math.min(1, (double) index / (double) range.getEndOffset()));

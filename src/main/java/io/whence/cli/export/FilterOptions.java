@@ -101,7 +101,7 @@ final class FilterOptions {
               + example(record.getDecodedKey().getJson()));
     }
     boolean text = ByteFormat.isText(bytes);
-    if (keyFormat == ByteFormat.TEXT ? text : keyFormat.fits(bytes) && !text) {
+    if (keyFormat == ByteFormat.TEXT ? text : keyFormat.canFormat(bytes) && !text) {
       return Optional.empty();
     }
     if (text) {
@@ -109,7 +109,7 @@ final class FilterOptions {
     }
     ByteFormat likelyFormat =
         List.of(ByteFormat.LONG, ByteFormat.INT, ByteFormat.UUID, ByteFormat.HEX).stream()
-            .filter(format -> format.fits(bytes))
+            .filter(format -> format.canFormat(bytes))
             .findFirst()
             .orElseThrow();
     return Optional.of(

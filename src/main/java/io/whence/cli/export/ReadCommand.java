@@ -16,7 +16,7 @@ import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.DecodedData;
 import io.whence.v1.ExportRange;
 import io.whence.v1.IsolationLevel;
@@ -102,7 +102,7 @@ public final class ReadCommand implements Callable<Integer> {
       }
       return response.getRecordsCount() == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
     } catch (StandardOutput.ClosedPipeException e) {
-      return StandardOutput.CLOSED_PIPE;
+      return StandardOutput.CLOSED_PIPE_EXIT_CODE;
     } catch (IOException e) {
       output.warn(String.valueOf(e.getMessage()));
       return ExitCode.SOME_FAILED;
@@ -184,7 +184,8 @@ public final class ReadCommand implements Callable<Integer> {
     boolean hasEventTimes = !response.getEventTime().isEmpty();
     List<TextTable.Column> columns = new ArrayList<>();
     columns.add(TextTable.right("offset"));
-    columns.add(TextTable.left((hasEventTimes ? "record time (" : "time (") + times.zoneName() + ")"));
+    columns.add(
+        TextTable.left((hasEventTimes ? "record time (" : "time (") + times.zoneName() + ")"));
     if (hasEventTimes) {
       columns.add(TextTable.left("event time"));
     }
@@ -237,7 +238,7 @@ public final class ReadCommand implements Callable<Integer> {
     if (text.isEmpty()) {
       text =
           encoding == ByteFormat.BASE64 && !base64 && decoding.keyFormat() != ByteFormat.BASE64
-              ? TopicWords.count(bytes.size(), "byte") + " (binary)"
+              ? TopicSummaryText.count(bytes.size(), "byte") + " (binary)"
               : encoding.format(bytes);
     }
     return new Cell(DisplayText.truncate(DisplayText.printable(text), columns), TextStyle.PLAIN);

@@ -37,16 +37,16 @@ final class RecordPrinter implements RecordSink, Flushable {
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
-  private static final JsonFactory GENERATORS =
+  private static final JsonFactory JSON_FACTORY =
       JsonFactory.builder().disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM).build();
 
   private final DecodeFailures failures = new DecodeFailures();
   private final OutputStream out;
-  private final JsonGenerator lines;
+  private final JsonGenerator jsonGenerator;
   private final Format format;
   private final RecordStyle style;
-  private final boolean decoded;
-  private final boolean eventTimes;
+  private final boolean decodingEnabled;
+  private final boolean printsEventTimes;
   private final TimeDisplay csvTimes;
   private final OutputOptions output;
   private byte[] scratch = new byte[0];
@@ -61,18 +61,19 @@ final class RecordPrinter implements RecordSink, Flushable {
       OutputOptions output)
       throws IOException {
     this.out = new BufferedOutputStream(target, 64 << 10);
-    this.lines = GENERATORS.createGenerator(out).setRootValueSeparator(null);
+    this.jsonGenerator = JSON_FACTORY.createGenerator(out).setRootValueSeparator(null);
     this.format = format;
-    this.decoded = decoding.decodes();
-    this.style = new RecordStyle(decoding.keyFormat(), base64, format == Format.jsonl && !decoded);
-    this.eventTimes = includeEventTimes;
+    this.decodingEnabled = decoding.decodes();
+    this.style =
+        new RecordStyle(decoding.keyFormat(), base64, format == Format.jsonl && !decodingEnabled);
+    this.printsEventTimes = includeEventTimes;
     this.csvTimes = csvTimes;
     this.output = output;
     if (format == Format.csv) {
       writeLine(
           "topic,partition,offset,timestamp,time,key,key_encoding,value,value_encoding,headers"
-              + (decoded ? ",key_schema_id,value_schema_id,error" : "")
-              + (eventTimes ? ",event_timestamp,event_time,event_time_error" : ""));
+              + (decodingEnabled ? ",key_schema_id,value_schema_id,error" : "")
+              + (printsEventTimes ? ",event_timestamp,event_time,event_time_error" : ""));
     }
   }
 
@@ -101,58 +102,58 @@ final class RecordPrinter implements RecordSink, Flushable {
 
   private void writeJson(ExportRange range, ReadRecord record) throws IOException {
     RecordInfo info = record.getInfo();
-    lines.writeStartObject();
-    lines.writeStringField("topic", range.getTopic());
-    lines.writeNumberField("partition", range.getPartition());
-    lines.writeNumberField("offset", info.getOffset());
+    jsonGenerator.writeStartObject();
+    jsonGenerator.writeStringField("topic", range.getTopic());
+    jsonGenerator.writeNumberField("partition", range.getPartition());
+    jsonGenerator.writeNumberField("offset", info.getOffset());
     writeTime("timestamp", "time", info.hasTimestampMs(), info.getTimestampMs());
-    if (eventTimes) {
+    if (printsEventTimes) {
       writeTime("eventTimestamp", "eventTime", record.hasEventTimeMs(), record.getEventTimeMs());
       if (!record.hasEventTimeMs()) {
-        lines.writeStringField("eventTimeError", record.getEventTimeProblem());
+        jsonGenerator.writeStringField("eventTimeError", record.getEventTimeProblem());
       }
     }
     writeData("key", record.hasKey(), record.getKey(), record.getDecodedKey());
     writeData("value", record.hasValue(), record.getValue(), record.getDecodedValue());
-    lines.writeFieldName("headers");
-    writeHeaders(lines, record);
-    lines.writeEndObject();
-    lines.writeRaw('\n');
+    jsonGenerator.writeFieldName("headers");
+    writeHeaders(jsonGenerator, record);
+    jsonGenerator.writeEndObject();
+    jsonGenerator.writeRaw('\n');
   }
 
   private void writeTime(String numberField, String textField, boolean present, long epochMs)
       throws IOException {
     if (present) {
-      lines.writeNumberField(numberField, epochMs);
-      lines.writeStringField(textField, TIME.format(Instant.ofEpochMilli(epochMs)));
+      jsonGenerator.writeNumberField(numberField, epochMs);
+      jsonGenerator.writeStringField(textField, TIME.format(Instant.ofEpochMilli(epochMs)));
     } else {
-      lines.writeNullField(numberField);
-      lines.writeNullField(textField);
+      jsonGenerator.writeNullField(numberField);
+      jsonGenerator.writeNullField(textField);
     }
   }
 
   private void writeData(String name, boolean present, ByteString bytes, DecodedData data)
       throws IOException {
-    lines.writeFieldName(name);
+    jsonGenerator.writeFieldName(name);
     if (isDecoded(data)) {
       // The decoded data is already UTF-8 JSON, so write it directly to the stream. The empty raw
       // value makes the generator write the colon after the field name.
-      lines.writeRawValue("");
-      lines.flush();
+      jsonGenerator.writeRawValue("");
+      jsonGenerator.flush();
       data.getJsonBytes().writeTo(out);
     } else if (present) {
-      writeBytes(lines, bytes, name.equals("key") ? style.ofKey(bytes) : style.of(bytes));
+      writeBytes(jsonGenerator, bytes, name.equals("key") ? style.ofKey(bytes) : style.of(bytes));
     } else {
-      lines.writeNull();
+      jsonGenerator.writeNull();
     }
     if (data.getSchemaId() != 0) {
-      lines.writeNumberField(
+      jsonGenerator.writeNumberField(
           name.equals("key") ? "keySchemaId" : "valueSchemaId", data.getSchemaId());
     } else if (!data.getSchemaGuid().isEmpty()) {
-      lines.writeStringField(name + "SchemaGuid", data.getSchemaGuid());
+      jsonGenerator.writeStringField(name + "SchemaGuid", data.getSchemaGuid());
     }
     if (!data.getError().isEmpty()) {
-      lines.writeStringField(name + "Error", data.getError());
+      jsonGenerator.writeStringField(name + "Error", data.getError());
     }
   }
 
@@ -200,18 +201,24 @@ final class RecordPrinter implements RecordSink, Flushable {
     row.add(timeCells(info.hasTimestampMs(), info.getTimestampMs()));
     ByteString key = record.getKey();
     ByteString value = record.getValue();
-    row.add(record.hasKey() ? cells(key, style.ofKey(key), record.getDecodedKey()) : ",null");
-    row.add(record.hasValue() ? cells(value, style.of(value), record.getDecodedValue()) : ",null");
+    row.add(
+        record.hasKey()
+            ? dataAndEncodingCells(key, style.ofKey(key), record.getDecodedKey())
+            : ",null");
+    row.add(
+        record.hasValue()
+            ? dataAndEncodingCells(value, style.of(value), record.getDecodedValue())
+            : ",null");
     ByteArrayOutputStream headers = new ByteArrayOutputStream();
-    try (JsonGenerator json = GENERATORS.createGenerator(headers)) {
+    try (JsonGenerator json = JSON_FACTORY.createGenerator(headers)) {
       writeHeaders(json, record);
     }
     row.add(cell(headers.toString(UTF_8)));
-    if (decoded) {
+    if (decodingEnabled) {
       row.add(schema(record.getDecodedKey())).add(schema(record.getDecodedValue()));
-      row.add(cell(DecodeFailures.of(record)));
+      row.add(cell(DecodeFailures.errorMessage(record)));
     }
-    if (eventTimes) {
+    if (printsEventTimes) {
       row.add(timeCells(record.hasEventTimeMs(), record.getEventTimeMs()));
       row.add(cell(record.getEventTimeProblem()));
     }
@@ -223,7 +230,7 @@ final class RecordPrinter implements RecordSink, Flushable {
   }
 
   /** Returns two CSV cells: the key or value, and the name of its encoding. */
-  private String cells(ByteString bytes, ByteFormat encoding, DecodedData data) {
+  private String dataAndEncodingCells(ByteString bytes, ByteFormat encoding, DecodedData data) {
     return isDecoded(data)
         ? cell(data.getJson()) + ",json"
         : cell(encoding.format(bytes)) + "," + encoding;
@@ -234,7 +241,7 @@ final class RecordPrinter implements RecordSink, Flushable {
   }
 
   private String cell(String text) {
-    return CsvTable.textCell(output.terminal() ? DisplayText.printable(text) : text);
+    return CsvTable.textCell(output.isTerminal() ? DisplayText.printable(text) : text);
   }
 
   private void writeLine(String line) throws IOException {
@@ -244,7 +251,7 @@ final class RecordPrinter implements RecordSink, Flushable {
 
   @Override
   public void flush() throws IOException {
-    lines.flush();
+    jsonGenerator.flush();
     out.flush();
   }
 

@@ -18,7 +18,7 @@ record RecordStyle(ByteFormat keyFormat, boolean base64, boolean allowControlCha
     if (keyFormat == ByteFormat.TEXT) {
       return of(key);
     }
-    return keyFormat.fits(key) && !base64 ? keyFormat : ByteFormat.BASE64;
+    return keyFormat.canFormat(key) && !base64 ? keyFormat : ByteFormat.BASE64;
   }
 
   ByteFormat of(ByteString bytes) {

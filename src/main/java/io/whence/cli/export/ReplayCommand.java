@@ -14,7 +14,7 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.ShellText;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.cli.serverless.ClientFile;
 import io.whence.v1.IsolationLevel;
 import java.io.IOException;
@@ -54,13 +54,15 @@ public final class ReplayCommand implements Callable<Integer> {
 
   @Option(
       names = {"--apply", "--execute"},
-      description = "Write the records. By default, replay only counts them and checks the destination.")
+      description =
+          "Write the records. By default, replay only counts them and checks the destination.")
   private boolean apply;
 
   @Option(
       names = "--from-file",
       paramLabel = "FILE",
-      description = "Replay a JSON Lines file that was exported without --decode. Use - for standard input.")
+      description =
+          "Replay a JSON Lines file that was exported without --decode. Use - for standard input.")
   private @Nullable String file;
 
   @Option(names = "--rate", paramLabel = "N", description = "Write at most N records per second.")
@@ -86,7 +88,8 @@ public final class ReplayCommand implements Callable<Integer> {
                 ? new TopicInput(client, server.source(), selection, window, isolation(), output())
                 : new FileInput(file, client, server.source(), output())) {
       ReplayState.Identity identity =
-          ReplayState.Identity.of(hash(input), destination.topic, clusters(client, destination));
+          ReplayState.Identity.of(
+              hash(input), destination.topic, describeClusters(client, destination));
       ReplayState state =
           resume != null && Files.exists(resume)
               ? load(resume, identity)
@@ -112,7 +115,7 @@ public final class ReplayCommand implements Callable<Integer> {
 
   private void rejectUnusedOptions() {
     if (file != null) {
-      for (ArgSpec argument : parsed().matchedArgs()) {
+      for (ArgSpec argument : parseResult().matchedArgs()) {
         String name = name(argument);
         if (selectsRecords(argument)) {
           throw new BadInputException(
@@ -127,11 +130,11 @@ public final class ReplayCommand implements Callable<Integer> {
         }
       }
     }
-    if (parsed().hasMatchedOption("--decode") && !selection.filters.hasKeyOrValueFilter()) {
+    if (parseResult().hasMatchedOption("--decode") && !selection.filters.hasKeyOrValueFilter()) {
       output()
           .warn("--decode has no effect without --key or --contains, because replay copies bytes");
     }
-    if (parsed().hasMatchedOption("--key-format") && !selection.filters.hasKey()) {
+    if (parseResult().hasMatchedOption("--key-format") && !selection.filters.hasKey()) {
       output().warn("--key-format has no effect without --key, because replay copies bytes");
     }
   }
@@ -141,11 +144,11 @@ public final class ReplayCommand implements Callable<Integer> {
    * would be visible to all consumers of the destination topic.
    */
   private IsolationLevel isolation() {
-    if (parsed().hasMatchedOption("--isolation-level")
-        || parsed().hasMatchedOption("--read-committed")) {
+    if (parseResult().hasMatchedOption("--isolation-level")
+        || parseResult().hasMatchedOption("--read-committed")) {
       return selection.query.isolationLevel();
     }
-    OptionSpec clientFile = parsed().matchedOption("--command-config");
+    OptionSpec clientFile = parseResult().matchedOption("--command-config");
     if (clientFile != null
         && clientFile.<ClientFile>getValue().settings().containsKey("isolation.level")
         && !clientFile.<ClientFile>getValue().readsCommitted()) {
@@ -163,7 +166,7 @@ public final class ReplayCommand implements Callable<Integer> {
    */
   private String hash(ReplayInput input) throws IOException {
     String options =
-        parsed().matchedArgs().stream()
+        parseResult().matchedArgs().stream()
             .filter(
                 argument ->
                     (selectsRecords(argument) && !name(argument).equals("--schema-registry"))
@@ -175,9 +178,9 @@ public final class ReplayCommand implements Callable<Integer> {
   }
 
   /** Describes the clusters that the replay reads from and writes to, for the resume file. */
-  private String clusters(Client client, Destination destination) {
-    Object address = parsed().matchedOptionValue("--bootstrap-server", client.server());
-    Object origin = parsed().matchedOptionValue("--dir", address);
+  private String describeClusters(Client client, Destination destination) {
+    Object address = parseResult().matchedOptionValue("--bootstrap-server", client.server());
+    Object origin = parseResult().matchedOptionValue("--dir", address);
     return "from " + (origin + " " + server.source()).strip() + " to " + destination.cluster;
   }
 
@@ -191,7 +194,7 @@ public final class ReplayCommand implements Callable<Integer> {
           destination.prepare(copy);
           count.incrementAndGet();
         });
-    print("would copy", count.get(), state.copied(), destination);
+    printSummary("would copy", count.get(), state.copied(), destination);
     output().line("Nothing was written." + (count.get() > 0 ? " Add --apply to copy them." : ""));
     return state.copied() + count.get();
   }
@@ -215,24 +218,31 @@ public final class ReplayCommand implements Callable<Integer> {
       state.saveTo(resume);
     }
     destination.requireSameTopic();
-    print("copied", state.copied() - copiedEarlier, copiedEarlier, destination);
+    printSummary("copied", state.copied() - copiedEarlier, copiedEarlier, destination);
     return state.copied();
   }
 
   private void reportInterruption(ReplayState state, Exception failure) {
     String stoppedMessage =
-        "the replay stopped with " + TopicWords.count(state.copied(), "record") + " acknowledged";
+        "the replay stopped with "
+            + TopicSummaryText.count(state.copied(), "record")
+            + " acknowledged";
     if (state.copied() == 0 && resume == null) {
       output().warn(stoppedMessage);
       return;
     }
     if (failure instanceof CallFailedException readFailure
-        && List.of("STALE_TOPIC", "OFFSET_OUT_OF_RANGE").contains(Failure.of(readFailure).reason())) {
-      output().warn(stoppedMessage + "; the remaining records were deleted, so only a new replay can continue");
+        && List.of("STALE_TOPIC", "OFFSET_OUT_OF_RANGE")
+            .contains(Failure.of(readFailure).reason())) {
+      output()
+          .warn(
+              stoppedMessage
+                  + "; the remaining records were deleted, so only a new replay can continue");
       return;
     }
     try {
-      Path resumeFilePath = resume != null ? resume : Files.createTempFile("whence-replay", ".json");
+      Path resumeFilePath =
+          resume != null ? resume : Files.createTempFile("whence-replay", ".json");
       state.saveTo(resumeFilePath);
       output()
           .warn(
@@ -244,16 +254,16 @@ public final class ReplayCommand implements Callable<Integer> {
     }
   }
 
-  private void print(String verb, long count, long copiedEarlier, Destination destination) {
+  private void printSummary(String verb, long count, long copiedEarlier, Destination destination) {
     output()
         .line(
             DisplayText.printable(
                 "%s %s to %s (%s, %s)%s"
                     .formatted(
                         verb,
-                        TopicWords.count(count, "record"),
+                        TopicSummaryText.count(count, "record"),
                         destination.topic.getTopic(),
-                        TopicWords.count(destination.topic.getPartitionCount(), "partition"),
+                        TopicSummaryText.count(destination.topic.getPartitionCount(), "partition"),
                         destination.cluster,
                         copiedEarlier == 0
                             ? ""
@@ -270,7 +280,7 @@ public final class ReplayCommand implements Callable<Integer> {
     return argument instanceof OptionSpec option ? option.longestName() : "TOPIC";
   }
 
-  private ParseResult parsed() {
+  private ParseResult parseResult() {
     return output().commandSpec().commandLine().getParseResult();
   }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class ReplayFile {
-  private static final JsonFactory PARSERS =
+  private static final JsonFactory JSON_FACTORY =
       JsonFactory.builder()
           .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -45,7 +45,7 @@ final class ReplayFile {
   /** The fields of the record that is being parsed. */
   private static final class Fields {
     final RecordData.Builder data = RecordData.newBuilder();
-    int partition = Copy.NO_PARTITION;
+    int partition = ReplayRecord.NO_PARTITION;
     long offset = -1;
     boolean hasValue;
     @Nullable Long timeMs;
@@ -53,7 +53,7 @@ final class ReplayFile {
 
   ReplayFile(String name, InputStream input) throws IOException {
     this.name = name;
-    this.parser = PARSERS.createParser(input);
+    this.parser = JSON_FACTORY.createParser(input);
   }
 
   /** Returns the topic of the most recently parsed record, or an empty string if it has none. */
@@ -65,7 +65,7 @@ final class ReplayFile {
    * Returns the next record, or empty at the end of the file. If the record is invalid, throws a
    * {@link BadInputException} that includes its line number.
    */
-  Optional<Copy> next() throws IOException {
+  Optional<ReplayRecord> next() throws IOException {
     try {
       JsonToken token = parser.nextToken();
       while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
@@ -89,7 +89,7 @@ final class ReplayFile {
     }
   }
 
-  private Copy record() throws IOException {
+  private ReplayRecord record() throws IOException {
     int line = parser.currentTokenLocation().getLineNr();
     Fields fields = new Fields();
     topic = "";
@@ -108,10 +108,12 @@ final class ReplayFile {
     }
     String location = name + ", line " + line;
     boolean hasOriginalPosition = !topic.isEmpty() && fields.partition >= 0 && fields.offset >= 0;
-    return Copy.of(
+    return ReplayRecord.of(
         fields.partition,
         fields.data,
-        hasOriginalPosition ? Copy.origin(topic, fields.partition, fields.offset) : "line " + line,
+        hasOriginalPosition
+            ? ReplayRecord.origin(topic, fields.partition, fields.offset)
+            : "line " + line,
         location);
   }
 
@@ -119,7 +121,8 @@ final class ReplayFile {
     switch (field) {
       case "topic" -> topic = isNull() ? "" : text(field);
       case "partition" ->
-          fields.partition = isNull() ? Copy.NO_PARTITION : (int) number(field, Integer.MAX_VALUE);
+          fields.partition =
+              isNull() ? ReplayRecord.NO_PARTITION : (int) number(field, Integer.MAX_VALUE);
       case "offset" -> fields.offset = isNull() ? -1 : number(field, Long.MAX_VALUE);
       case "timestamp" -> {
         if (!isNull()) {
@@ -183,7 +186,8 @@ final class ReplayFile {
     String encoding = parser.hasToken(JsonToken.START_OBJECT) ? parser.nextFieldName() : "";
     Optional<ByteFormat> format =
         Stream.of(ByteFormat.values())
-            .filter(candidate -> candidate != ByteFormat.TEXT && candidate.toString().equals(encoding))
+            .filter(
+                candidate -> candidate != ByteFormat.TEXT && candidate.toString().equals(encoding))
             .findAny();
     if (format.isPresent() && parser.nextToken() == JsonToken.VALUE_STRING) {
       String encoded = parser.getText();

@@ -9,7 +9,7 @@ import java.io.IOException;
 interface ReplayInput extends Closeable {
   /** Receives the records of each offset range in order. */
   interface Sink extends Flushable {
-    void add(Copy copy, ExportRange range, long offset) throws IOException;
+    void add(ReplayRecord copy, ExportRange range, long offset) throws IOException;
 
     /** Reports that all records of the range below {@code nextOffset} have been added. */
     default void advance(ExportRange range, long nextOffset) {}

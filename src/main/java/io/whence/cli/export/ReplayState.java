@@ -34,7 +34,7 @@ final class ReplayState {
   /**
    * The prefix of the placeholder topic IDs that Whence uses if a Kafka cluster has no topic IDs.
    */
-  private static final String PLACEHOLDER_ID = "bm9Ub3Bj";
+  private static final String PLACEHOLDER_ID_PREFIX = "bm9Ub3Bj";
 
   private static final Gson JSON = new GsonBuilder().setPrettyPrinting().create();
 
@@ -84,19 +84,19 @@ final class ReplayState {
   final long toMs;
   private final Identity identity;
 
-  /** The remaining range of each partition. The keys come from {@link ExportPlan#partition}. */
+  /** The remaining range of each partition. The keys come from {@link ExportPlan#partitionKey}. */
   private final Map<ExportRange, ExportRange> remaining = new LinkedHashMap<>();
 
   private long copied;
   private boolean bounded;
   private @Nullable Path file;
-  private long savedNanos;
+  private long lastSaveNanos;
 
   ReplayState(Identity identity, long fromMs, long toMs, List<ExportRange> ranges) {
     this.identity = identity;
     this.fromMs = fromMs;
     this.toMs = toMs;
-    ranges.forEach(range -> remaining.put(ExportPlan.partition(range), range));
+    ranges.forEach(range -> remaining.put(ExportPlan.partitionKey(range), range));
   }
 
   /** Loads the resume file, and throws if it was written by a replay with different settings. */
@@ -144,7 +144,7 @@ final class ReplayState {
             remaining.keySet().stream()
                 .filter(range -> !range.getTopic().isEmpty())
                 .map(ExportRange::getTopicId))
-        .anyMatch(id -> id.isEmpty() || id.startsWith(PLACEHOLDER_ID));
+        .anyMatch(id -> id.isEmpty() || id.startsWith(PLACEHOLDER_ID_PREFIX));
   }
 
   private static @Nullable Document read(Path file) {
@@ -165,7 +165,8 @@ final class ReplayState {
         || range.topicId() == null
         || range.next() < 0
         || range.next() >= range.end()) {
-      throw invalid(file, "has an invalid range; specify a new resume file to replay from the start");
+      throw invalid(
+          file, "has an invalid range; specify a new resume file to replay from the start");
     }
     return ExportRange.newBuilder()
         .setTopic(range.topic())
@@ -210,11 +211,12 @@ final class ReplayState {
    *     partition, the highest offset applies
    * @param records the number of newly acknowledged records
    */
-  synchronized void acknowledge(Map<ExportRange, Long> nextOffsets, int records) throws IOException {
+  synchronized void acknowledge(Map<ExportRange, Long> nextOffsets, int records)
+      throws IOException {
     nextOffsets.forEach(
         (readRange, next) ->
             remaining.computeIfPresent(
-                ExportPlan.partition(readRange),
+                ExportPlan.partitionKey(readRange),
                 (partition, range) ->
                     next >= range.getEndOffset()
                         ? null
@@ -222,7 +224,7 @@ final class ReplayState {
                             .setStartOffset(Math.max(next, range.getStartOffset()))
                             .build()));
     copied += records;
-    if (file != null && System.nanoTime() - savedNanos >= SAVE_INTERVAL_NANOS) {
+    if (file != null && System.nanoTime() - lastSaveNanos >= SAVE_INTERVAL_NANOS) {
       saveTo(file);
     }
   }
@@ -261,7 +263,7 @@ final class ReplayState {
           e);
     }
     file = target;
-    savedNanos = System.nanoTime();
+    lastSaveNanos = System.nanoTime();
   }
 
   private static void fsync(Path path) throws IOException {

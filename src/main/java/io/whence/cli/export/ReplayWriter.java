@@ -4,9 +4,9 @@ import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.whence.cli.export.AppendQueue.Batch;
-import io.whence.cli.export.AppendQueue.Group;
+import io.whence.cli.export.AppendQueue.BatchGroup;
 import io.whence.cli.output.CallFailedException;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.AppendResult;
 import io.whence.v1.ExportRange;
 import io.whence.v1.RecordData;
@@ -39,7 +39,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
       Executors.newFixedThreadPool(
           SENDERS,
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("whence-replay").build());
-  private Group currentGroup = new Group();
+  private BatchGroup currentGroup = new BatchGroup();
 
   /**
    * Wraps the exception of a failed Append call. Without the wrapper, {@link ExportReader} would
@@ -70,10 +70,10 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   }
 
   @Override
-  public void add(Copy copy, ExportRange range, long offset) throws IOException {
+  public void add(ReplayRecord copy, ExportRange range, long offset) throws IOException {
     int partition = destination.partition(copy);
     RecordData record = destination.prepare(copy);
-    int size = Destination.maxBytes(record);
+    int size = Destination.maxRecordBytes(record);
     Batch batch = currentGroup.batches.get(partition);
     if (!AppendQueue.fitsRequest(currentGroup.records + 1, currentGroup.bytes + size)
         || (batch != null && batch.bytes + size > destination.maxBatchBytes())) {
@@ -99,7 +99,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
 
   @Override
   public void advance(ExportRange range, long nextOffset) {
-    currentGroup.positions.put(range, nextOffset);
+    currentGroup.nextOffsets.put(range, nextOffset);
   }
 
   /** Queues the current group of batches for sending if the group is older than the linger time. */
@@ -117,8 +117,8 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   }
 
   private void enqueue() throws IOException {
-    Group group = currentGroup;
-    currentGroup = new Group();
+    BatchGroup group = currentGroup;
+    currentGroup = new BatchGroup();
     try {
       if (!queue.add(group)) {
         stop();
@@ -161,7 +161,9 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
           ? failed
           : new IOException(
               "%s; the replay also wrote %s that the next run will write again"
-                  .formatted(failed.getMessage(), TopicWords.count(recordsSinceCheckpoint, "record")),
+                  .formatted(
+                      failed.getMessage(),
+                      TopicSummaryText.count(recordsSinceCheckpoint, "record")),
               failed);
     } else if (failure != null) {
       throw new IllegalStateException(failure);

@@ -24,7 +24,8 @@ final class SearchOptions {
 
   @Option(
       names = "--allow-bounded",
-      description = "If the topic is not indexed, do not search the rest of the log for out-of-order records.")
+      description =
+          "If the topic is not indexed, do not search the rest of the log for out-of-order records.")
   boolean allowBounded;
 
   /**

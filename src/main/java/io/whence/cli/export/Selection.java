@@ -41,7 +41,7 @@ final class Selection {
   private static final int SAMPLE_RECORDS = 20;
 
   @Mixin final QueryOptions query = new QueryOptions();
-  @Mixin private WindowOptions period = new WindowOptions();
+  @Mixin private WindowOptions windowOptions = new WindowOptions();
   @Mixin final TimeOptions times = new TimeOptions();
   @Mixin final FilterOptions filters = new FilterOptions();
   @Mixin private SearchOptions search = new SearchOptions();
@@ -95,7 +95,7 @@ final class Selection {
     }
     filters.request();
     search.lateness.millis();
-    Window window = period.parse(times);
+    Window window = windowOptions.parse(times);
     window.notes().forEach(output()::warn);
     return window;
   }
@@ -120,7 +120,7 @@ final class Selection {
             // Require current metadata, so that newly added partitions are included.
             .setMaxStalenessMs(0)
             .setAllowUnusualTime(window.allowUnusualTime());
-    for (TopicPartitions scope : query.scopes(client, source)) {
+    for (TopicPartitions scope : query.selectedPartitions(client, source)) {
       request.addQueries(
           WindowQuery.newBuilder()
               .setTopic(scope.getTopic())
@@ -132,7 +132,7 @@ final class Selection {
     if (window.computed()) {
       window.describe(plan.fromMs, plan.toMs, times.display()).ifPresent(output()::warn);
     }
-    plan.clip(partition -> startOffset(), toOffset);
+    plan.trimRanges(partition -> startOffset(), toOffset);
     if (plan.unindexedEventTime) {
       validateEventTime(client, request(source, isolation, plan.fromMs, plan.toMs), plan);
     }
@@ -140,10 +140,10 @@ final class Selection {
     if (last != null) {
       ExportRecordsRequest filterRequest = request(source, isolation, plan.fromMs, plan.toMs);
       Map<ExportRange, Long> starts =
-          new LastRecords(
+          new LastRecordsFinder(
                   (ranges, sink) -> scan(client, filterRequest, ranges, sink, Long.MAX_VALUE), last)
               .starts(plan.mergedRanges());
-      plan.clip(partition -> starts.getOrDefault(partition, 0L), toOffset);
+      plan.trimRanges(partition -> starts.getOrDefault(partition, 0L), toOffset);
     }
     return plan;
   }
@@ -158,7 +158,7 @@ final class Selection {
             .setSource(source)
             .setIsolationLevel(isolation)
             .setEventTime(search.eventTime());
-    if (!ExportPlan.isUnbounded(fromMs, toMs)) {
+    if (!ExportPlan.hasNoTimeLimits(fromMs, toMs)) {
       request.setFromMs(fromMs).setToMs(toMs);
     }
     return request.build();
@@ -171,7 +171,7 @@ final class Selection {
   private void validateEventTime(Client client, ExportRecordsRequest request, ExportPlan plan)
       throws IOException, InterruptedException {
     List<ExportRange> oneOffset =
-        Stream.concat(plan.ranges.stream(), plan.skipped.stream())
+        Stream.concat(plan.ranges.stream(), plan.skippedRanges.stream())
             .limit(1)
             .map(range -> range.toBuilder().setEndOffset(range.getStartOffset() + 1).build())
             .toList();
@@ -197,11 +197,13 @@ final class Selection {
               + plan.fullScanPartitions
               + ", because the offsets of the time window cannot be found without a scan");
     }
-    if (!plan.skipped.isEmpty()) {
+    if (!plan.skippedRanges.isEmpty()) {
       output.warn(
-          "bounded result: " + plan.describeSize(plan.skipped) + " not searched for late records");
+          "bounded result: "
+              + plan.describeSize(plan.skippedRanges)
+              + " not searched for late records");
     } else if (plan.unindexedEventTime
-        && !plan.isUnbounded()
+        && !plan.hasNoTimeLimits()
         && search.lateness.millis().isEmpty()) {
       output.warn(
           "reading all "
@@ -239,7 +241,7 @@ final class Selection {
         request.toBuilder()
             .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED)
             .build(),
-        plan.unstable,
+        plan.unstableRanges,
         (range, record) -> blockedPartitions.add(range.getTopic(), range.getPartition()),
         Long.MAX_VALUE);
     return blockedPartitions;

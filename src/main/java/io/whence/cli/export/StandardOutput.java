@@ -7,7 +7,7 @@ import java.io.IOException;
 /** Standard output that reports write errors, unlike {@code System.out}. */
 final class StandardOutput extends FileOutputStream {
   /** The exit code that shells report for a process that was terminated by SIGPIPE. */
-  static final int CLOSED_PIPE = 141;
+  static final int CLOSED_PIPE_EXIT_CODE = 141;
 
   /** Thrown when the process that reads from the pipe, such as {@code head}, has exited. */
   static final class ClosedPipeException extends IOException {

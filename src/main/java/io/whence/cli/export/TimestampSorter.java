@@ -25,7 +25,7 @@ import java.util.Queue;
  */
 final class TimestampSorter implements RecordSink, Closeable {
   /** The estimated heap overhead of a record or header, in addition to its serialized size. */
-  private static final int OBJECT_BYTES = 256;
+  private static final int OBJECT_OVERHEAD_BYTES = 256;
 
   private static final Comparator<Entry> ORDER =
       Comparator.<Entry>comparingLong(entry -> timeMs(entry.record()))
@@ -45,7 +45,7 @@ final class TimestampSorter implements RecordSink, Closeable {
   private record Entry(ExportRange range, ReadRecord record) {}
 
   /** The next entry of a sorted run, and the stream of the run's remaining entries. */
-  private record RunHead(Entry entry, InputStream rest) {}
+  private record RunCursor(Entry entry, InputStream remainingEntries) {}
 
   /** Creates a sorter that outputs only the first {@code limit} records in sorted order. */
   TimestampSorter(long memoryBytes, long limit) {
@@ -66,7 +66,8 @@ final class TimestampSorter implements RecordSink, Closeable {
   @Override
   public void accept(ExportRange range, ReadRecord record) throws IOException {
     buffer.add(new Entry(range, record));
-    bufferedBytes += record.getSerializedSize() + (1L + record.getHeadersCount()) * OBJECT_BYTES;
+    bufferedBytes +=
+        record.getSerializedSize() + (1L + record.getHeadersCount()) * OBJECT_OVERHEAD_BYTES;
     if (bufferedBytes >= memoryBytes) {
       spill();
     }
@@ -78,21 +79,21 @@ final class TimestampSorter implements RecordSink, Closeable {
       return;
     }
     spill();
-    Queue<RunHead> cursors = new PriorityQueue<>(Comparator.comparing(RunHead::entry, ORDER));
+    Queue<RunCursor> cursors = new PriorityQueue<>(Comparator.comparing(RunCursor::entry, ORDER));
     for (FileChannel run : runs) {
       advance(new BufferedInputStream(Channels.newInputStream(run.position(0))), cursors);
     }
     for (long count = 0; count < limit && !cursors.isEmpty(); count++) {
-      RunHead cursor = cursors.remove();
+      RunCursor cursor = cursors.remove();
       sink.accept(cursor.entry().range(), cursor.entry().record());
-      advance(cursor.rest(), cursors);
+      advance(cursor.remainingEntries(), cursors);
     }
   }
 
-  private static void advance(InputStream run, Queue<RunHead> cursors) throws IOException {
+  private static void advance(InputStream run, Queue<RunCursor> cursors) throws IOException {
     ExportRange range = ExportRange.parseDelimitedFrom(run);
     if (range != null) {
-      cursors.add(new RunHead(new Entry(range, ReadRecord.parseDelimitedFrom(run)), run));
+      cursors.add(new RunCursor(new Entry(range, ReadRecord.parseDelimitedFrom(run)), run));
     }
   }
 

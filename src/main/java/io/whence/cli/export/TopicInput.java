@@ -32,7 +32,7 @@ record TopicInput(
    */
   @Override
   public String fingerprint() {
-    return selection.query.scopes(client, source).stream()
+    return selection.query.selectedPartitions(client, source).stream()
         .map(scope -> TopicSummaries.of(client, source, scope.getTopic()).getEventTime())
         .distinct()
         .sorted()
@@ -52,7 +52,7 @@ record TopicInput(
       throw new IOException(Selection.describeBlockedPartitions(blockedPartitions));
     }
     List<ExportRange> partitionRanges = plan.mergedRanges();
-    if (destination.comparesPartitionCounts()) {
+    if (destination.requiresEqualPartitionCounts()) {
       for (String topic : partitionRanges.stream().map(ExportRange::getTopic).distinct().toList()) {
         destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic));
       }
@@ -60,16 +60,17 @@ record TopicInput(
     for (ExportRange partitionRange : partitionRanges) {
       destination.requirePartition(partitionRange.getPartition(), partitionRange.getTopic());
     }
-    if (!plan.eventTimes.isEmpty()) {
+    if (!plan.eventTimeFields.isEmpty()) {
       output.warn(
           "selecting"
               + plan.eventTimeSuffix()
               + "; the event time is not used as the timestamp of the copied records");
     }
     selection.announceSearch(
-        plan, Stream.concat(plan.earlier.stream(), plan.later.stream()).toList());
+        plan,
+        Stream.concat(plan.unsearchedBefore.stream(), plan.unsearchedAfter.stream()).toList());
     ReplayState state = new ReplayState(identity, plan.fromMs, plan.toMs, partitionRanges);
-    if (!plan.skipped.isEmpty()) {
+    if (!plan.skippedRanges.isEmpty()) {
       state.markBounded();
     }
     return state;
@@ -92,7 +93,7 @@ record TopicInput(
         new RecordSink() {
           @Override
           public void accept(ExportRange range, ReadRecord record) throws IOException {
-            sink.add(Copy.of(range, record), range, record.getInfo().getOffset());
+            sink.add(ReplayRecord.of(range, record), range, record.getInfo().getOffset());
           }
 
           @Override
@@ -105,7 +106,11 @@ record TopicInput(
     ExportRecordsRequest request = request(state.fromMs, state.toMs);
     ExportReader reader =
         new ExportReader(
-            client, copyingSink, sink, new ExportProgress(output), selection.limit() - copiedEarlier);
+            client,
+            copyingSink,
+            sink,
+            new ExportProgress(output),
+            selection.limit() - copiedEarlier);
     reader.read(request, ranges);
     reader.reportOmissions(request, output);
     if (copiedEarlier + reader.records() == 0) {

@@ -27,7 +27,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code whence commit} command, which commits offsets for a consumer group. Not thread-safe. */
+/**
+ * The {@code whence commit} command, which commits offsets for a consumer group. Not thread-safe.
+ */
 @Command(
     name = "commit",
     description = "Commit offsets for a consumer group.",
@@ -116,7 +118,8 @@ public final class CommitCommand implements Callable<Integer> {
             .setWriter(writer.name())
             .setRequestId(requestId());
     for (CommitTarget target : targets) {
-      int partition = target.partition().orElseGet(() -> onlyPartition(client, target.topic()));
+      int partition =
+          target.partition().orElseGet(() -> requireSinglePartition(client, target.topic()));
       request.addEntries(
           guards.applyTo(
               CommitEntry.newBuilder()
@@ -128,7 +131,8 @@ public final class CommitCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the value of --request-id, or a random ID if the option is absent. No ID is generated for a dry run, because the server does not deduplicate dry runs.
+   * Returns the value of --request-id, or a random ID if the option is absent. No ID is generated
+   * for a dry run, because the server does not deduplicate dry runs.
    */
   private String requestId() {
     if (!requestId.isBlank() || dryRun) {
@@ -163,7 +167,7 @@ public final class CommitCommand implements Callable<Integer> {
    * Returns partition 0, or throws if the topic has several partitions. If the topic is unknown,
    * the server reports that error when it receives the commit.
    */
-  private int onlyPartition(Client client, String topic) {
+  private int requireSinglePartition(Client client, String topic) {
     ListTopicsRequest request = ListTopicsRequest.newBuilder().setSource(server.source()).build();
     int partitions =
         client.log(log -> log.listTopics(request)).getTopicsList().stream()

@@ -17,7 +17,7 @@ record CommitTable(OutputOptions output) {
   static void collectFailures(CommitOffsetResponse response, Tally tally) {
     for (CommitResult result : response.getResultsList()) {
       if (result.getOutcome() == CommitOutcome.COMMIT_OUTCOME_FAILED || result.hasError()) {
-        tally.failed(result.getTopic(), result.getPartition(), result.getError());
+        tally.addFailure(result.getTopic(), result.getPartition(), result.getError());
       }
     }
   }

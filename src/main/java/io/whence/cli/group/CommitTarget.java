@@ -6,18 +6,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command-line argument that specifies an offset to commit. The accepted forms are {@code orders:3=42}, Kafka's {@code orders:3:42}, and {@code orders=42} for a
- * topic with one partition. Immutable.
+ * A command-line argument that specifies an offset to commit. The accepted forms are {@code
+ * orders:3=42}, Kafka's {@code orders:3:42}, and {@code orders=42} for a topic with one partition.
+ * Immutable.
  *
  * @param nextOffset the offset of the next record to read; not negative
  */
 record CommitTarget(String topic, OptionalInt partition, long nextOffset) {
-  private static final Pattern FORM =
+  private static final Pattern ARGUMENT_PATTERN =
       Pattern.compile("\\s*([^:=\\s]+)\\s*(?::\\s*(\\d{1,9})\\s*)?=\\s*(\\d{1,19})\\s*");
 
   /** Throws {@link BadInputException} for malformed text. */
   static CommitTarget parse(String text) {
-    Matcher matcher = FORM.matcher(text.replaceFirst("(:\\d+):", "$1="));
+    Matcher matcher = ARGUMENT_PATTERN.matcher(text.replaceFirst("(:\\d+):", "$1="));
     if (!matcher.matches()) {
       throw malformed(text, "expected TOPIC:PARTITION=OFFSET, such as orders:3=42");
     }

@@ -1,11 +1,11 @@
 package io.whence.cli.group;
 
 import io.whence.cli.csv.OffsetsCsv;
-import io.whence.cli.options.TopicScope;
+import io.whence.cli.options.TopicPartitionsParser;
 import io.whence.cli.output.BadInputException;
-import io.whence.cli.output.Consent;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.UserConfirmation;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.FallbackChoice;
 import io.whence.v1.PlanOutcome;
@@ -22,7 +22,11 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /**
- * The options and prompts with which the user accepts or skips fallback offsets during an offset reset. A reset plan lists the new offset for each partition. If a partition has no offset that matches the reset target (for example, no record at or after the requested time), the plan proposes a substitute, called a fallback offset. A fallback offset is committed only if the user accepts it. Not thread-safe.
+ * The options and prompts with which the user accepts or skips fallback offsets during an offset
+ * reset. A reset plan lists the new offset for each partition. If a partition has no offset that
+ * matches the reset target (for example, no record at or after the requested time), the plan
+ * proposes a substitute, called a fallback offset. A fallback offset is committed only if the user
+ * accepts it. Not thread-safe.
  */
 final class FallbackOptions {
   /** The choice for partitions that {@code --accept-fallback} does not name. */
@@ -45,7 +49,7 @@ final class FallbackOptions {
       names = "--accept-fallback",
       paramLabel = "TOPIC[:LIST]",
       description = "Accept the fallback offsets of these partitions. Repeatable.")
-  private List<String> accepted = List.of();
+  private List<String> acceptedPartitionArguments = List.of();
 
   /**
    * The user's replies at the prompt. A reply is reused if a later plan proposes the same fallback
@@ -61,31 +65,33 @@ final class FallbackOptions {
 
   /** Validates the partition lists before any request is sent. */
   void check() {
-    TopicScope.parseAll("--accept-fallback", accepted);
+    TopicPartitionsParser.parseAll("--accept-fallback", acceptedPartitionArguments);
   }
 
   /**
-   * Throws if {@code --accept-fallback} names a topic or partition that appears in none of the plans, because that is probably a typing mistake.
+   * Throws if {@code --accept-fallback} names a topic or partition that appears in none of the
+   * plans, because that is probably a typing mistake.
    */
-  void requirePlanned(List<PlanResetResponse> plans) {
-    for (TopicPartitions scope : TopicScope.parseAll("--accept-fallback", accepted)) {
+  void requireAcceptedPartitionsInPlans(List<PlanResetResponse> plans) {
+    for (TopicPartitions scope :
+        TopicPartitionsParser.parseAll("--accept-fallback", acceptedPartitionArguments)) {
       Set<Integer> planned = new HashSet<>();
       plans.stream()
           .flatMap(plan -> plan.getPartitionsList().stream())
           .filter(reset -> reset.getTopic().equals(scope.getTopic()))
           .forEach(reset -> planned.add(reset.getPartition()));
       if (planned.isEmpty()) {
-        throw notPlanned("topic '" + scope.getTopic() + "'");
+        throw notInPlanError("topic '" + scope.getTopic() + "'");
       }
       for (int partition : scope.getPartitionsList()) {
         if (!planned.contains(partition)) {
-          throw notPlanned("partition " + partition + " of topic '" + scope.getTopic() + "'");
+          throw notInPlanError("partition " + partition + " of topic '" + scope.getTopic() + "'");
         }
       }
     }
   }
 
-  private static BadInputException notPlanned(String subject) {
+  private static BadInputException notInPlanError(String subject) {
     return new BadInputException(
         "--accept-fallback",
         "--accept-fallback: the plan has no "
@@ -94,7 +100,7 @@ final class FallbackOptions {
   }
 
   /** Returns the partitions whose fallback offset has been neither accepted nor skipped. */
-  List<PlannedReset> undecided(PlanResetResponse plan) {
+  List<PlannedReset> undecidedFallbacks(PlanResetResponse plan) {
     return fallbacks(plan).stream()
         .filter(
             reset -> !defaultChoice.accept && !defaultChoice.leaveOut && !isAccepted(plan, reset))
@@ -104,9 +110,9 @@ final class FallbackOptions {
 
   /** Asks the user whether to accept each fallback offset that is still undecided. */
   void prompt(PlanResetResponse plan, OutputOptions output) {
-    for (PlannedReset reset : undecided(plan)) {
+    for (PlannedReset reset : undecidedFallbacks(plan)) {
       boolean confirmed =
-          Consent.isGranted(
+          UserConfirmation.promptForConfirmation(
               "group '"
                   + plan.getGroup()
                   + "', "
@@ -133,21 +139,25 @@ final class FallbackOptions {
   }
 
   /**
-   * Prints which fallback offsets are accepted and which are skipped. The printed plan does not include these decisions.
+   * Prints which fallback offsets are accepted and which are skipped. The printed plan does not
+   * include these decisions.
    */
   void printDecisions(PlanResetResponse plan, OutputOptions output) {
     PartitionSet acceptedPartitions = new PartitionSet();
     PartitionSet skippedPartitions = new PartitionSet();
     for (PlannedReset reset : fallbacks(plan)) {
       if (willCommit(plan, reset) || defaultChoice.leaveOut) {
-        (willCommit(plan, reset) ? acceptedPartitions : skippedPartitions).add(reset.getTopic(), reset.getPartition());
+        (willCommit(plan, reset) ? acceptedPartitions : skippedPartitions)
+            .add(reset.getTopic(), reset.getPartition());
       }
     }
     if (!acceptedPartitions.isEmpty()) {
-      output.warn("group " + plan.getGroup() + ": fallback offsets accepted for " + acceptedPartitions);
+      output.warn(
+          "group " + plan.getGroup() + ": fallback offsets accepted for " + acceptedPartitions);
     }
     if (!skippedPartitions.isEmpty()) {
-      output.warn("group " + plan.getGroup() + ": fallback offsets left out for " + skippedPartitions);
+      output.warn(
+          "group " + plan.getGroup() + ": fallback offsets left out for " + skippedPartitions);
     }
   }
 
@@ -174,11 +184,11 @@ final class FallbackOptions {
 
   private boolean isAccepted(PlanResetResponse plan, PlannedReset reset) {
     return replies.getOrDefault(new Proposal(plan, reset), false)
-        || isNamed(reset.getTopic(), reset.getPartition());
+        || isAcceptedByOption(reset.getTopic(), reset.getPartition());
   }
 
-  private boolean isNamed(String topic, int partition) {
-    return TopicScope.parseAll("--accept-fallback", accepted).stream()
+  private boolean isAcceptedByOption(String topic, int partition) {
+    return TopicPartitionsParser.parseAll("--accept-fallback", acceptedPartitionArguments).stream()
         .anyMatch(
             scope ->
                 scope.getTopic().equals(topic)
@@ -189,7 +199,7 @@ final class FallbackOptions {
   /** Returns whether to include a {@code --from-file} row that is marked as a fallback offset. */
   boolean includesRow(
       OffsetsCsv.Row row, String reason, boolean preview, boolean mayPrompt, OutputOptions output) {
-    if (defaultChoice.accept || isNamed(row.topic(), row.partition())) {
+    if (defaultChoice.accept || isAcceptedByOption(row.topic(), row.partition())) {
       return true;
     }
     String problem =
@@ -213,7 +223,8 @@ final class FallbackOptions {
               + " TOPIC:PARTITION or --leave-out-fallbacks");
     }
     return preview
-        || Consent.isGranted(problem + ". Reset to offset " + row.offset() + "?", output);
+        || UserConfirmation.promptForConfirmation(
+            problem + ". Reset to offset " + row.offset() + "?", output);
   }
 
   private boolean isDeclined(PlanResetResponse plan, PlannedReset reset) {

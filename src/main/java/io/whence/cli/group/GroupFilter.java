@@ -21,7 +21,8 @@ final class GroupFilter {
       names = "--state",
       arity = "0..1",
       paramLabel = "STATES",
-      description = "Show states and member counts. Given a list such as stable,empty, show only groups in those states.")
+      description =
+          "Show states and member counts. Given a list such as stable,empty, show only groups in those states.")
   private @Nullable String states;
 
   @Option(
@@ -50,7 +51,8 @@ final class GroupFilter {
   }
 
   /**
-   * Returns a filter for the values of --state and --match. A group whose state could not be read passes the state filter, so that its error is reported.
+   * Returns a filter for the values of --state and --match. A group whose state could not be read
+   * passes the state filter, so that its error is reported.
    */
   static Predicate<GroupSummary> of(@Nullable String states, @Nullable String pattern) {
     Set<GroupState> wantedStates = parse("--state", states, GroupState.class, "GROUP_STATE_");
@@ -82,7 +84,11 @@ final class GroupFilter {
       if (value == null) {
         throw new BadInputException(
             option,
-            option + " '" + name + "': expected one of " + String.join(", ", valuesByName.keySet()));
+            option
+                + " '"
+                + name
+                + "': expected one of "
+                + String.join(", ", valuesByName.keySet()));
       }
       selected.add(value);
     }

@@ -14,9 +14,12 @@ final class GroupPages {
 
   private GroupPages() {}
 
-  /** Returns a group with its state and members, or empty if ListGroups does not return the group. */
+  /**
+   * Returns a group with its state and members, or empty if ListGroups does not return the group.
+   */
   static Optional<GroupSummary> describe(Client client, String source, String name) {
-    // Groups are sorted by name, so if the group exists, it is the first result when its name is used as the prefix.
+    // Groups are sorted by name, so if the group exists, it is the first result when its name is
+    // used as the prefix.
     ListGroupsRequest request =
         ListGroupsRequest.newBuilder()
             .setSource(source)
@@ -29,7 +32,7 @@ final class GroupPages {
         .findFirst();
   }
 
-  static ListGroupsResponse all(Client client, ListGroupsRequest.Builder request) {
+  static ListGroupsResponse fetchAllPages(Client client, ListGroupsRequest.Builder request) {
     request.setPageSize(PAGE_SIZE);
     ListGroupsResponse.Builder combined = ListGroupsResponse.newBuilder();
     Set<String> warnings = new LinkedHashSet<>();

@@ -13,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Prints the warnings that the server returns for an offset commit or an offset reset. A reset plan is the list of proposed offset changes, with one row per partition. */
+/**
+ * Prints the warnings that the server returns for an offset commit or an offset reset. A reset plan
+ * is the list of proposed offset changes, with one row per partition.
+ */
 final class GroupWarnings {
   private GroupWarnings() {}
 
@@ -32,9 +35,10 @@ final class GroupWarnings {
   }
 
   /**
-   * Prints the partitions that a plan skips and the warnings for individual partitions. Used when the output does not include the plan itself.
+   * Prints the partitions that a plan skips and the warnings for individual partitions. Used when
+   * the output does not include the plan itself.
    */
-  static void printRowNotes(PlanResetResponse plan, OutputOptions output) {
+  static void printPartitionWarnings(PlanResetResponse plan, OutputOptions output) {
     Map<String, PartitionSet> notes = new LinkedHashMap<>();
     for (PlannedReset reset : plan.getPartitionsList()) {
       List<String> rowNotes = new ArrayList<>(reset.getWarningsList());
@@ -52,15 +56,20 @@ final class GroupWarnings {
             printAlways(plan.getGroup(), List.of(partitions + ": " + note), output));
   }
 
-  /** Prints the warnings that were returned when the reset was applied, except those already in the plan. */
-  static void printNew(PlanResetResponse plan, ApplyResetResponse applied, OutputOptions output) {
+  /**
+   * Prints the warnings that were returned when the reset was applied, except those already in the
+   * plan.
+   */
+  static void printNewWarnings(
+      PlanResetResponse plan, ApplyResetResponse applied, OutputOptions output) {
     List<String> newWarnings = new ArrayList<>(applied.getWarningsList());
     newWarnings.removeAll(plan.getWarningsList());
     print(plan.getGroup(), newWarnings, output);
   }
 
   /**
-   * Returns the exit code of a completed reset. It is {@code NOTHING_FOUND} if the reset was meant to translate offsets from another cluster ({@code --from-source}) but skipped every partition.
+   * Returns the exit code of a completed reset. It is {@code NOTHING_FOUND} if the reset was meant
+   * to translate offsets from another cluster ({@code --from-source}) but skipped every partition.
    */
   static int exitCode(
       List<PlanResetRequest> requests, List<PlanResetResponse> plans, OutputOptions output) {

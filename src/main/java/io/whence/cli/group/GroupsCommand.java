@@ -13,7 +13,7 @@ import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.GroupSummary;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
@@ -24,7 +24,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code whence groups} command, which lists the consumer groups of a source (a Kafka cluster or another log store that the server is configured with). Not thread-safe. */
+/**
+ * The {@code whence groups} command, which lists the consumer groups of a source (a Kafka cluster
+ * or another log store that the server is configured with). Not thread-safe.
+ */
 @Command(
     name = "groups",
     description = "List the consumer groups that have committed offsets.",
@@ -34,10 +37,10 @@ import picocli.CommandLine.Parameters;
 @Formats(Format.csv)
 public final class GroupsCommand implements Callable<Integer> {
 
-  private static final int TOPIC_COLUMNS = 48;
+  private static final int TOPICS_COLUMN_WIDTH = 48;
 
   /** The maximum number of topics that the server lists in a GroupSummary. */
-  private static final int LISTED_TOPICS = 100;
+  private static final int MAX_TOPICS_PER_SUMMARY = 100;
 
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
@@ -49,7 +52,7 @@ public final class GroupsCommand implements Callable<Integer> {
 
   // Accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--list", hidden = true)
-  private boolean unusedKafkaAction;
+  private boolean ignoredListFlag;
 
   @Parameters(
       arity = "0..1",
@@ -62,7 +65,7 @@ public final class GroupsCommand implements Callable<Integer> {
     TimeDisplay times = zone.display();
 
     new UnusedOptions(output).checkZone();
-    ListGroupsResponse response = all();
+    ListGroupsResponse response = fetchMatchingGroups();
     if (output.json()) {
       output.printJson(response);
     } else if (output.isTable()) {
@@ -87,13 +90,13 @@ public final class GroupsCommand implements Callable<Integer> {
         "  source "
             + DisplayText.printable(response.getSource())
             + ": "
-            + TopicWords.count(response.getGroupsCount(), "group"));
+            + TopicSummaryText.count(response.getGroupsCount(), "group"));
     for (String warning : response.getWarningsList()) {
       output.line("    warning: " + DisplayText.printable(warning), TextStyle.YELLOW);
     }
   }
 
-  private ListGroupsResponse all() {
+  private ListGroupsResponse fetchMatchingGroups() {
     Predicate<GroupSummary> groupFilter = filter.predicate();
     ListGroupsRequest.Builder request =
         ListGroupsRequest.newBuilder()
@@ -101,7 +104,7 @@ public final class GroupsCommand implements Callable<Integer> {
             .setPrefix(prefix)
             .setIncludeMembers(members || filter.needsMembers());
     try (Client client = server.connect()) {
-      ListGroupsResponse listing = GroupPages.all(client, request);
+      ListGroupsResponse listing = GroupPages.fetchAllPages(client, request);
       Membership.checkStateOption(listing, output);
       return listing.toBuilder()
           .clearGroups()
@@ -118,12 +121,13 @@ public final class GroupsCommand implements Callable<Integer> {
     }
     CsvTable csv = CsvTable.start(output, "group,kind,state,members,offsets,topics");
     for (GroupSummary group : response.getGroupsList()) {
-      if (group.getTopicsCount() == LISTED_TOPICS && group.getOffsetCount() > LISTED_TOPICS) {
+      if (group.getTopicsCount() == MAX_TOPICS_PER_SUMMARY
+          && group.getOffsetCount() > MAX_TOPICS_PER_SUMMARY) {
         output.warn(
             "group '"
                 + group.getGroup()
                 + "' may have more than the "
-                + LISTED_TOPICS
+                + MAX_TOPICS_PER_SUMMARY
                 + " listed topics; run 'whence offsets' to see all of them");
       }
       csv.row(
@@ -155,7 +159,7 @@ public final class GroupsCommand implements Callable<Integer> {
           Membership.state(group),
           Membership.memberCount(group),
           group.getOffsetCount(),
-          DisplayText.truncate(DisplayText.printable(topics), TOPIC_COLUMNS),
+          DisplayText.truncate(DisplayText.printable(topics), TOPICS_COLUMN_WIDTH),
           group.hasLastCommitTimeMs() ? times.text(group.getLastCommitTimeMs()) : Cells.none(),
           group.hasFirstExpiresAtMs() ? times.text(group.getFirstExpiresAtMs()) : Cells.none());
     }

@@ -4,7 +4,7 @@ import io.whence.cli.output.Cells;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
 import io.whence.v1.LagStatus;
@@ -16,14 +16,19 @@ import java.util.List;
 
 /**
  * Determines which lag values are known, and formats them for tables and CSV. The time lag
- * ("staleness" in the API) is the age of the next unread record. The span is the time range of all unread records. The offset lag is the log end offset minus the committed offset, and the record count is the number of consumable records in that range.
+ * ("staleness" in the API) is the age of the next unread record. The span is the time range of all
+ * unread records. The offset lag is the log end offset minus the committed offset, and the record
+ * count is the number of consumable records in that range.
  */
 final class LagCells {
   private static final Cell BLANK = Cell.of("");
 
   private LagCells() {}
 
-  /** Returns whether at least one partition has a known lag. If none does, the total lag is unknown rather than 0. */
+  /**
+   * Returns whether at least one partition has a known lag. If none does, the total lag is unknown
+   * rather than 0.
+   */
   static boolean isKnown(LagSum sum) {
     return sum.getPartitionCount()
         > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
@@ -34,7 +39,9 @@ final class LagCells {
   }
 
   /**
-   * Returns whether the span is missing for any partition with unread records. A partition that lacks a record count may still have a span, because the server can sometimes determine the span without counting the records.
+   * Returns whether the span is missing for any partition with unread records. A partition that
+   * lacks a record count may still have a span, because the server can sometimes determine the span
+   * without counting the records.
    */
   static boolean isSpanUnknown(GroupLag group) {
     return group.getPartitionsList().stream().anyMatch(LagCells::lacksTimestamp)
@@ -50,13 +57,17 @@ final class LagCells {
   }
 
   /**
-   * Returns whether the time lag is unknown because the server could not read the next unread record. Returns false if the record was read but has no timestamp.
+   * Returns whether the time lag is unknown because the server could not read the next unread
+   * record. Returns false if the record was read but has no timestamp.
    */
   private static boolean isTimeLagUnknown(PartitionLag lag) {
     return lacksRecordCount(lag) && !lag.hasStalenessMs() && !lag.hasNextUnread();
   }
 
-  /** Returns whether the next unread record has no timestamp, or no usable event time (a time extracted from its key, value or headers). */
+  /**
+   * Returns whether the next unread record has no timestamp, or no usable event time (a time
+   * extracted from its key, value or headers).
+   */
   static boolean lacksTimestamp(PartitionLag lag) {
     return lag.hasNextUnread() && !lag.hasStalenessMs();
   }
@@ -101,7 +112,7 @@ final class LagCells {
   static Cell timeLag(GroupLag group, String prefix) {
     LagSum sum = group.getSum();
     if (!isTimeLagUnknown(group)) {
-      return maximum(prefix, sum.hasMaxStalenessMs(), sum.getMaxStalenessMs());
+      return maxDurationCell(prefix, sum.hasMaxStalenessMs(), sum.getMaxStalenessMs());
     }
     long lowerBoundMs = largestKnownTimeLagMs(group);
     return lowerBoundMs == 0
@@ -118,10 +129,10 @@ final class LagCells {
   static Cell span(GroupLag group, String prefix) {
     return isSpanUnknown(group)
         ? Cells.unknown()
-        : maximum(prefix, group.getSum().hasMaxSpanMs(), group.getSum().getMaxSpanMs());
+        : maxDurationCell(prefix, group.getSum().hasMaxSpanMs(), group.getSum().getMaxSpanMs());
   }
 
-  private static Cell maximum(String prefix, boolean present, long ms) {
+  private static Cell maxDurationCell(String prefix, boolean present, long ms) {
     return present ? Cell.of(prefix + TimeDisplay.formatDuration(ms)) : Cells.none();
   }
 
@@ -140,7 +151,8 @@ final class LagCells {
   }
 
   /**
-   * Formats the lag trend. An unknown trend is a blank cell, so that the table omits the column if every trend is unknown.
+   * Formats the lag trend. An unknown trend is a blank cell, so that the table omits the column if
+   * every trend is unknown.
    */
   static Cell trend(LagTrend trend) {
     String label = Cells.enumLabel(trend, "LAG_TREND_");
@@ -154,7 +166,7 @@ final class LagCells {
   }
 
   /** Formats the estimated time until the group catches up, rounded up to whole seconds. */
-  static Cell catchUp(long ms) {
+  static Cell catchUpTime(long ms) {
     long seconds = ms / 1000 + (ms % 1000 == 0 ? 0 : 1);
     return ms == 0
         ? BLANK
@@ -175,7 +187,7 @@ final class LagCells {
       notes.add("backlog " + lag.getBacklogOffsets());
     }
     if (lag.hasLostOffsets()) {
-      notes.add(TopicWords.count(lag.getLostOffsets(), "offset") + " lost");
+      notes.add(TopicSummaryText.count(lag.getLostOffsets(), "offset") + " lost");
     }
     if (lag.hasAheadBy()) {
       notes.add(lag.getAheadBy() + " past the log end");
@@ -200,20 +212,21 @@ final class LagCells {
 
   static Cell notes(LagSum sum) {
     List<String> notes = new ArrayList<>();
-    note(
+    addNoteIfNonZero(
         notes,
         sum.getPartitionsUncommitted(),
         "no commit (backlog " + sum.getUncommittedBacklogOffsets() + ")");
-    note(notes, sum.getPartitionsWithoutOffset() - sum.getPartitionsUncommitted(), "no offset");
-    note(notes, sum.getPartitionsStale(), "stale topic");
-    note(notes, sum.getPartitionsBelowStart(), "below start");
-    note(notes, sum.getPartitionsAheadOfEnd(), "ahead of end");
-    note(notes, sum.getPartitionsUnreadable(), "unreadable");
-    note(notes, sum.getPartitionsFailed(), "failed");
+    addNoteIfNonZero(
+        notes, sum.getPartitionsWithoutOffset() - sum.getPartitionsUncommitted(), "no offset");
+    addNoteIfNonZero(notes, sum.getPartitionsStale(), "stale topic");
+    addNoteIfNonZero(notes, sum.getPartitionsBelowStart(), "below start");
+    addNoteIfNonZero(notes, sum.getPartitionsAheadOfEnd(), "ahead of end");
+    addNoteIfNonZero(notes, sum.getPartitionsUnreadable(), "unreadable");
+    addNoteIfNonZero(notes, sum.getPartitionsFailed(), "failed");
     return new Cell(String.join(", ", notes), TextStyle.YELLOW);
   }
 
-  private static void note(List<String> notes, int count, String label) {
+  private static void addNoteIfNonZero(List<String> notes, int count, String label) {
     if (count > 0) {
       notes.add(count + " " + label);
     }

@@ -1,7 +1,7 @@
 package io.whence.cli.group;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.whence.cli.options.AttachedValue;
+import io.whence.cli.options.AttachedValuePreprocessor;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.DurationText;
 import io.whence.cli.options.IsolationOption;
@@ -68,18 +68,21 @@ public final class LagCommand implements Callable<Integer> {
   private List<String> groups = List.of();
 
   @Option(names = "--group", paramLabel = "GROUP", description = "Consumer group ID. Repeatable.")
-  private List<String> moreGroups = List.of();
+  private List<String> groupOptionValues = List.of();
 
   @Option(names = "--sum", description = "Print one summary line per group.")
   private boolean sum;
 
-  @Option(names = "--all-groups", description = "Summarize every group, with failures and the highest lag first.")
+  @Option(
+      names = "--all-groups",
+      description = "Summarize every group, with failures and the highest lag first.")
   private boolean allGroups;
 
   @Option(
       names = "--match",
       paramLabel = "PATTERN",
-      description = "Like --all-groups, but only for group IDs that match a glob or a regular expression.")
+      description =
+          "Like --all-groups, but only for group IDs that match a glob or a regular expression.")
   private @Nullable String pattern;
 
   @Option(
@@ -94,7 +97,7 @@ public final class LagCommand implements Callable<Integer> {
   @Option(
       names = "--state",
       arity = "0..1",
-      preprocessor = AttachedValue.class,
+      preprocessor = AttachedValuePreprocessor.class,
       paramLabel = "STATES",
       description =
           "Like --sum, but add the state, member count and unsubscribed topics."
@@ -123,21 +126,22 @@ public final class LagCommand implements Callable<Integer> {
 
   @Option(
       names = "--allow-bounded",
-      description = "In JSON, do not fail partitions whose records cannot be counted within --scan-budget.")
-  private boolean allowBounded;
+      description =
+          "In JSON, do not fail partitions whose records cannot be counted within --scan-budget.")
+  private boolean allowIncompleteCounts;
 
   // The next two options are accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--describe", hidden = true)
-  private boolean unusedKafkaAction;
+  private boolean ignoredDescribeFlag;
 
   @Option(names = "--verbose", hidden = true)
-  private boolean unusedKafkaVerbosity;
+  private boolean ignoredVerboseFlag;
 
   @Option(
       names = "--watch",
       arity = "0..1",
       fallbackValue = "2s",
-      preprocessor = AttachedValue.class,
+      preprocessor = AttachedValuePreprocessor.class,
       paramLabel = "DURATION",
       description = "Refresh every DURATION until interrupted. Default interval: 2s.")
   private @Nullable String watch;
@@ -176,10 +180,12 @@ public final class LagCommand implements Callable<Integer> {
   }
 
   /**
-   * Calls GetGroupLag once and sleeps for the sampling interval. The server determines whether the lag is growing or shrinking (the trend) by comparing the offsets at this call with the offsets at the next call.
+   * Calls GetGroupLag once and sleeps for the sampling interval. The server determines whether the
+   * lag is growing or shrinking (the trend) by comparing the offsets at this call with the offsets
+   * at the next call.
    */
   private void takeFirstSample(Supplier<LagReport> query, Duration interval) {
-    if (!isFound(query.get().lag())) {
+    if (!hasAnyGroup(query.get().lag())) {
       return;
     }
     output.progress("sampling for " + sample);
@@ -224,8 +230,8 @@ public final class LagCommand implements Callable<Integer> {
   }
 
   private Function<Client, LagReport> query() {
-    List<TopicPartitions> scopes = topics.scopes(List.of());
-    List<String> groupIds = Stream.concat(groups.stream(), moreGroups.stream()).toList();
+    List<TopicPartitions> scopes = topics.selectedPartitions(List.of());
+    List<String> groupIds = Stream.concat(groups.stream(), groupOptionValues.stream()).toList();
     if (groupIds.isEmpty() != listsAllGroups()) {
       throw new BadInputException("GROUP", groupSelectionError());
     }
@@ -233,16 +239,17 @@ public final class LagCommand implements Callable<Integer> {
     GetGroupLagRequest requestTemplate =
         GetGroupLagRequest.newBuilder()
             .setSource(server.source())
-            .setScan(budget.options(!output.json() || allowBounded))
+            .setScan(budget.options(!output.json() || allowIncompleteCounts))
             .setIsolationLevel(isolation.level())
             .setIncludeMembers(showsAllFields())
             .build();
     if (listsAllGroups()) {
-      return client -> LagReport.ofAll(client, requestTemplate, scopes, filter, order);
+      return client -> LagReport.forAllGroups(client, requestTemplate, scopes, filter, order);
     }
     return states != null || members
-        ? client -> LagReport.ofNamedWithMembers(client, requestTemplate, groupIds, scopes, filter)
-        : client -> LagReport.ofNamed(client, requestTemplate, groupIds, scopes);
+        ? client ->
+            LagReport.forGroupIdsWithMembers(client, requestTemplate, groupIds, scopes, filter)
+        : client -> LagReport.forGroupIds(client, requestTemplate, groupIds, scopes);
   }
 
   private String groupSelectionError() {
@@ -310,12 +317,12 @@ public final class LagCommand implements Callable<Integer> {
       notes.printIfTrendIsMissing();
     }
     tally.printFailures(output);
-    return isFound(response) || tally.hasFailures()
+    return hasAnyGroup(response) || tally.hasFailures()
         ? tally.exitCodeAllowingEmpty()
         : ExitCode.NOTHING_FOUND;
   }
 
-  private static boolean isFound(GetGroupLagResponse response) {
+  private static boolean hasAnyGroup(GetGroupLagResponse response) {
     return response.getResultsList().stream()
         .anyMatch(group -> group.getExists() || group.getPartitionsCount() > 0);
   }
@@ -340,7 +347,7 @@ public final class LagCommand implements Callable<Integer> {
     GetGroupLagResponse response = report.lag();
     if (response.getResultsCount() == 0) {
       boolean filtered = pattern != null || filtersByState();
-      List<TopicPartitions> scopes = topics.scopes(List.of());
+      List<TopicPartitions> scopes = topics.selectedPartitions(List.of());
       output.line(
           (filtered ? "no group matches" : "no group has committed offsets")
               + (scopes.isEmpty()

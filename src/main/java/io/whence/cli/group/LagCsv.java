@@ -15,17 +15,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Prints consumer group lag as CSV. Existing scripts depend on the column layout, so columns that were added in later releases come last and appear only with --wide. Immutable.
+ * Prints consumer group lag as CSV. Existing scripts depend on the column layout, so columns that
+ * were added in later releases come last and appear only with --wide. Immutable.
  */
 record LagCsv(OutputOptions output, boolean wide) {
-  private static final String FORECAST = ",trend,catch_up_ms,retention_margin_ms";
+  private static final String FORECAST_COLUMNS = ",trend,catch_up_ms,retention_margin_ms";
 
   void printPartitions(GetGroupLagResponse response) {
     CsvTable csv =
         start(
             "group,topic,partition,committed_offset,end_offset,offset_lag,record_lag,"
                 + "staleness_ms,span_ms,status",
-            FORECAST + ",backlog_offsets,client_id,host,member_id");
+            FORECAST_COLUMNS + ",backlog_offsets,client_id,host,member_id");
     for (GroupLag group : response.getResultsList()) {
       for (PartitionLag lag : group.getPartitionsList()) {
         row(csv, columns(group, lag), wideColumns(lag));
@@ -63,7 +64,7 @@ record LagCsv(OutputOptions output, boolean wide) {
         start(
             "group,state,members,partitions,offset_lag,record_lag,max_staleness_ms,max_span_ms,"
                 + "unsubscribed_topics,notes",
-            FORECAST + ",partitions_uncommitted,uncommitted_backlog_offsets");
+            FORECAST_COLUMNS + ",partitions_uncommitted,uncommitted_backlog_offsets");
     report.forEach((group, summary) -> row(csv, columns(group, summary), wideColumns(group)));
   }
 
@@ -79,7 +80,8 @@ record LagCsv(OutputOptions output, boolean wide) {
         optional(lagKnown && sum.getPartitionsUncounted() == 0, sum.getRecordLag()),
         optional(
             sum.hasMaxStalenessMs() && !LagCells.isTimeLagUnknown(group), sum.getMaxStalenessMs()),
-        optional(lagKnown && !LagCells.isSpanUnknown(group) && sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+        optional(
+            lagKnown && !LagCells.isSpanUnknown(group) && sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
         String.join(" ", summary.getUnsubscribedTopicsList()),
         LagCells.notes(group).text());
   }

@@ -21,11 +21,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Formats consumer group lag as JSON. For backward compatibility, fields that were added in later releases appear only with --wide. The exception is fields that explain why a value is missing, which appear whenever they are set.
+ * Formats consumer group lag as JSON. For backward compatibility, fields that were added in later
+ * releases appear only with --wide. The exception is fields that explain why a value is missing,
+ * which appear whenever they are set.
  */
 final class LagJson {
   /**
-   * Maps each protobuf message type to a field number. Fields up to and including that number are printed even if they have their default value.
+   * Maps each protobuf message type to a field number. Fields up to and including that number are
+   * printed even if they have their default value.
    */
   private static final Map<Descriptor, Integer> LAST_ALWAYS_PRINTED_FIELDS =
       Map.of(
@@ -44,7 +47,8 @@ final class LagJson {
   }
 
   /**
-   * Adds the fields of a ListGroups response to the JSON of a lag response. If both have a field with the same name, the value from the lag response is kept.
+   * Adds the fields of a ListGroups response to the JSON of a lag response. If both have a field
+   * with the same name, the value from the lag response is kept.
    */
   static String withListing(String lag, ListGroupsResponse listing) {
     JsonObject merged = JsonParser.parseString(lag).getAsJsonObject();

@@ -13,9 +13,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Prints footnotes that explain why values in a consumer group lag report are unknown or may be outdated. Most notes start with the table cell text that they explain, such as "unknown". Immutable. */
+/**
+ * Prints footnotes that explain why values in a consumer group lag report are unknown or may be
+ * outdated. Most notes start with the table cell text that they explain, such as "unknown".
+ * Immutable.
+ */
 record LagNotes(OutputOptions output, GetGroupLagResponse response) {
-  private static final int SHOWN_TOPICS = 3;
+  private static final int MAX_TOPIC_ERRORS_SHOWN = 3;
 
   void print() {
     if (anyGroup(LagNotes::exceedsScanBudget)) {
@@ -39,13 +43,14 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
         .filter(PartitionLag::hasCompactionCheckAgeMs)
         .forEach(
             lag ->
-                notes.addCompacted(
+                notes.addCompactedPartition(
                     lag.getTopic(), lag.getPartition(), lag.getCompactionCheckAgeMs()));
     notes.print(output);
   }
 
   /**
-   * Prints the error for each group whose members could not be described. For such a group, the report cannot show the consumers, or the assigned partitions that have no committed offset.
+   * Prints the error for each group whose members could not be described. For such a group, the
+   * report cannot show the consumers, or the assigned partitions that have no committed offset.
    */
   void printMemberErrors() {
     response.getResultsList().stream()
@@ -92,22 +97,31 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
     }
   }
 
-  /** Returns whether some records were not counted because the request reached its scan budget, the limit on the bytes that the server may fetch from Kafka. */
+  /**
+   * Returns whether some records were not counted because the request reached its scan budget, the
+   * limit on the bytes that the server may fetch from Kafka.
+   */
   private static boolean exceedsScanBudget(GroupLag group) {
     return !LagCells.isShareGroup(group)
         && group.getSum().getPartitionsUncounted() > group.getSum().getPartitionsUnreadable();
   }
 
-  /** Prints the server's error messages for unreadable topics. Each message names the missing ACL. */
+  /**
+   * Prints the server's error messages for unreadable topics. Each message names the missing ACL.
+   */
   private void printUnreadableTopics() {
     Map<String, String> errorsByTopic = new LinkedHashMap<>();
     partitions()
         .filter(PartitionLag::hasRecordsError)
-        .forEach(lag -> errorsByTopic.putIfAbsent(lag.getTopic(), lag.getRecordsError().getMessage()));
+        .forEach(
+            lag -> errorsByTopic.putIfAbsent(lag.getTopic(), lag.getRecordsError().getMessage()));
     List<String> messages = errorsByTopic.values().stream().distinct().toList();
-    messages.stream().limit(SHOWN_TOPICS).forEach(message -> output.note("unknown: " + message));
-    if (messages.size() > SHOWN_TOPICS) {
-      output.note(errorsByTopic.size() + " topics are unreadable in total; --format json lists all");
+    messages.stream()
+        .limit(MAX_TOPIC_ERRORS_SHOWN)
+        .forEach(message -> output.note("unknown: " + message));
+    if (messages.size() > MAX_TOPIC_ERRORS_SHOWN) {
+      output.note(
+          errorsByTopic.size() + " topics are unreadable in total; --format json lists all");
     }
   }
 

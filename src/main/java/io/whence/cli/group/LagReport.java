@@ -35,7 +35,9 @@ import java.util.stream.Collectors;
  */
 record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   /**
-   * The target number of committed offsets per GetGroupLag call. This is well below the server's default limit on partitions per request, because partitions without a committed offset also count toward that limit.
+   * The target number of committed offsets per GetGroupLag call. This is well below the server's
+   * default limit on partitions per request, because partitions without a committed offset also
+   * count toward that limit.
    */
   private static final int OFFSETS_PER_REQUEST = 2_000;
 
@@ -46,7 +48,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   }
 
   /** Returns the named groups in the given order, without their state and members. */
-  static LagReport ofNamed(
+  static LagReport forGroupIds(
       Client client,
       GetGroupLagRequest template,
       List<String> groups,
@@ -56,7 +58,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   }
 
   /** Returns the named groups that pass the filter, with their state and members. */
-  static LagReport ofNamedWithMembers(
+  static LagReport forGroupIdsWithMembers(
       Client client,
       GetGroupLagRequest template,
       List<String> groups,
@@ -80,16 +82,18 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
   }
 
   /**
-   * Returns every group that passes the filter and consumes any of the given topics. Groups with failures come first, then groups that have unread records in a partition with no committed offset, and then the remaining groups by descending lag.
+   * Returns every group that passes the filter and consumes any of the given topics. Groups with
+   * failures come first, then groups that have unread records in a partition with no committed
+   * offset, and then the remaining groups by descending lag.
    */
-  static LagReport ofAll(
+  static LagReport forAllGroups(
       Client client,
       GetGroupLagRequest template,
       List<TopicPartitions> topics,
       Predicate<GroupSummary> filter,
       Order order) {
     ListGroupsResponse listing =
-        GroupPages.all(
+        GroupPages.fetchAllPages(
             client,
             ListGroupsRequest.newBuilder().setSource(template.getSource()).setIncludeMembers(true));
     List<GroupSummary> matching = listing.getGroupsList().stream().filter(filter).toList();
@@ -106,34 +110,39 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     new LagReport(combined.build(), listing)
         .forEach(
             (group, summary) -> {
-              if (topics.isEmpty() || consumes(group, summary)) {
+              if (topics.isEmpty() || consumesAnyPartition(group, summary)) {
                 sortedGroups.add(group);
               }
             });
     sortedGroups.sort(worstFirst(order));
     Set<String> names = sortedGroups.stream().map(GroupLag::getGroup).collect(Collectors.toSet());
     ListGroupsResponse.Builder filteredListing = listing.toBuilder().clearGroups();
-    candidates.stream().filter(group -> names.contains(group.getGroup())).forEach(filteredListing::addGroups);
+    candidates.stream()
+        .filter(group -> names.contains(group.getGroup()))
+        .forEach(filteredListing::addGroups);
     if (candidates.size() < matching.size()) {
       filteredListing.addWarnings("share groups are omitted; add --wide for their lag");
     }
-    return new LagReport(combined.clearResults().addAllResults(sortedGroups).build(), filteredListing.build());
+    return new LagReport(
+        combined.clearResults().addAllResults(sortedGroups).build(), filteredListing.build());
   }
 
   /**
-   * Returns whether the group has a committed offset or an assigned member for any partition in its lag result. Also returns true if the result has an error, so that the error is shown.
+   * Returns whether the group has a committed offset or an assigned member for any partition in its
+   * lag result. Also returns true if the result has an error, so that the error is shown.
    */
-  private static boolean consumes(GroupLag group, GroupSummary summary) {
+  private static boolean consumesAnyPartition(GroupLag group, GroupSummary summary) {
     List<TopicPartitions> assignments =
         summary.getMembersList().stream()
             .flatMap(member -> member.getAssignmentList().stream())
             .toList();
     return group.hasError()
         || group.getPartitionsList().stream()
-            .anyMatch(lag -> lag.hasCommittedOffset() || lag.hasError() || isIn(assignments, lag));
+            .anyMatch(
+                lag -> lag.hasCommittedOffset() || lag.hasError() || isAssigned(assignments, lag));
   }
 
-  private static boolean isIn(List<TopicPartitions> assignments, PartitionLag lag) {
+  private static boolean isAssigned(List<TopicPartitions> assignments, PartitionLag lag) {
     return assignments.stream()
         .filter(topic -> topic.getTopic().equals(lag.getTopic()))
         .anyMatch(topic -> topic.getPartitionsList().contains(lag.getPartition()));
@@ -147,7 +156,10 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
         .toList();
   }
 
-  /** Calls {@code action} with the lag and the summary of each group, in order. The summary is empty if the group is not in {@code listing}. */
+  /**
+   * Calls {@code action} with the lag and the summary of each group, in order. The summary is empty
+   * if the group is not in {@code listing}.
+   */
   void forEach(BiConsumer<GroupLag, GroupSummary> action) {
     Map<String, GroupSummary> summaries = new HashMap<>();
     listing.getGroupsList().forEach(group -> summaries.put(group.getGroup(), group));
@@ -205,7 +217,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     int failedCalls = 0;
     for (List<String> batch : batches) {
       try {
-        combined.mergeFrom(fetchSplitting(client, batchRequest.build(), batch, topics));
+        combined.mergeFrom(fetchOrSplitBatch(client, batchRequest.build(), batch, topics));
       } catch (CallFailedException e) {
         if (++failedCalls == batches.size()) {
           throw e;
@@ -231,8 +243,11 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
         .build();
   }
 
-  /** Fetches the lag of a batch of groups. If the request exceeds the server's partition limit, splits the batch in half and retries each half. */
-  private static GetGroupLagResponse fetchSplitting(
+  /**
+   * Fetches the lag of a batch of groups. If the request exceeds the server's partition limit,
+   * splits the batch in half and retries each half.
+   */
+  private static GetGroupLagResponse fetchOrSplitBatch(
       Client client,
       GetGroupLagRequest template,
       List<String> groups,

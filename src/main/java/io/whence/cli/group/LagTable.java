@@ -8,7 +8,7 @@ import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupSummary;
@@ -19,20 +19,20 @@ import io.whence.v1.PartitionLag;
 /**
  * Prints tables of consumer group lag, measured in offsets, records and time. Immutable.
  *
- * @param consumers whether to show each partition's consumer and host
+ * @param showConsumers whether to show each partition's consumer and host
  */
-public record LagTable(OutputOptions output, TimeDisplay times, boolean consumers) {
+public record LagTable(OutputOptions output, TimeDisplay times, boolean showConsumers) {
   public LagTable(OutputOptions output, TimeDisplay times) {
     this(output, times, false);
   }
 
   static void collectFailures(GroupLag group, Tally tally) {
     if (group.hasError()) {
-      tally.failed("group " + group.getGroup(), group.getError());
+      tally.addFailure("group " + group.getGroup(), group.getError());
     }
     for (PartitionLag lag : group.getPartitionsList()) {
       if (lag.getStatus() == LagStatus.LAG_STATUS_FAILED || lag.hasError()) {
-        tally.failed(lag.getTopic(), lag.getPartition(), lag.getError());
+        tally.addFailure(lag.getTopic(), lag.getPartition(), lag.getError());
       }
     }
   }
@@ -57,7 +57,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
             : " (%s, %s)"
                 .formatted(
                     Cells.enumLabel(group.getState(), "GROUP_STATE_"),
-                    TopicWords.count(group.getMemberCount(), "member"));
+                    TopicSummaryText.count(group.getMemberCount(), "member"));
     boolean isShareGroup = LagCells.isShareGroup(group);
     String noOffsetsSuffix = isShareGroup ? ": no start offsets" : ": no committed offsets";
     return (isShareGroup ? "share group " : "group ")
@@ -101,7 +101,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
         LagCells.timeLag(group, ""),
         LagCells.span(group, ""),
         LagCells.trend(sum.getTrend()),
-        LagCells.catchUp(sum.getCatchUpMs()),
+        LagCells.catchUpTime(sum.getCatchUpMs()),
         LagCells.retentionMargin(sum.hasRetentionMarginMs(), sum.getRetentionMarginMs()),
         new Cell(String.join(", ", summary.getUnsubscribedTopicsList()), TextStyle.YELLOW),
         LagCells.notes(group));
@@ -150,7 +150,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
         LagCells.span(lag),
         LagCells.status(lag),
         LagCells.trend(lag.getTrend()),
-        LagCells.catchUp(lag.getCatchUpMs()),
+        LagCells.catchUpTime(lag.getCatchUpMs()),
         LagCells.retentionMargin(lag.hasRetentionMarginMs(), lag.getRetentionMarginMs()),
         memberCell(lag.getClientId().isEmpty() ? lag.getMemberId() : lag.getClientId()),
         memberCell(lag.getHost()),
@@ -158,7 +158,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
   }
 
   private Cell memberCell(String text) {
-    if (!consumers) {
+    if (!showConsumers) {
       return Cell.of("");
     }
     return text.isEmpty() ? Cells.none() : Cell.of(text);
@@ -166,7 +166,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
 
   private static void addSum(TextTable table, GroupLag group) {
     LagSum sum = group.getSum();
-    table.sum(
+    table.setTotals(
         "sum",
         sum.getPartitionCount(),
         "",
@@ -177,7 +177,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean consumer
         LagCells.span(group, "max "),
         "",
         LagCells.trend(sum.getTrend()),
-        LagCells.catchUp(sum.getCatchUpMs()),
+        LagCells.catchUpTime(sum.getCatchUpMs()),
         LagCells.retentionMargin(sum.hasRetentionMarginMs(), sum.getRetentionMarginMs()),
         "",
         "",

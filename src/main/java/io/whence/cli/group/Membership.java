@@ -19,7 +19,8 @@ final class Membership {
   private Membership() {}
 
   /**
-   * Returns the group's state as text, or an empty string if the state is unknown. The state is always unknown if the data source has no group coordinator, for example a broker log directory.
+   * Returns the group's state as text, or an empty string if the state is unknown. The state is
+   * always unknown if the data source has no group coordinator, for example a broker log directory.
    */
   static String state(GroupSummary group) {
     return group.getState() == GroupState.GROUP_STATE_UNSPECIFIED
@@ -48,7 +49,8 @@ final class Membership {
     listing.getGroupsList().stream()
         .filter(GroupSummary::hasMembersError)
         .forEach(
-            group -> tally.failed("members of group " + group.getGroup(), group.getMembersError()));
+            group ->
+                tally.addFailure("members of group " + group.getGroup(), group.getMembersError()));
   }
 
   static void printMembers(ListGroupsResponse listing, OutputOptions output) {

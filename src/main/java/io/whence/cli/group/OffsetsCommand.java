@@ -8,7 +8,6 @@ import io.whence.cli.options.TopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
-import io.whence.cli.output.Consent;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
@@ -17,7 +16,8 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.UserConfirmation;
 import io.whence.v1.DeleteGroupRequest;
 import io.whence.v1.DeleteGroupResponse;
 import io.whence.v1.DeleteOffsetRequest;
@@ -38,7 +38,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code whence offsets} command, which shows or deletes the committed offsets of consumer groups. Not thread-safe. */
+/**
+ * The {@code whence offsets} command, which shows or deletes the committed offsets of consumer
+ * groups. Not thread-safe.
+ */
 @Command(
     name = "offsets",
     description = "Show, export or delete a consumer group's committed offsets.",
@@ -74,7 +77,7 @@ public final class OffsetsCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
-  @Mixin private Consent consent = new Consent();
+  @Mixin private UserConfirmation consent = new UserConfirmation();
   @Mixin private TopicOptions selection = new TopicOptions();
 
   @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "Consumer group ID.")
@@ -85,13 +88,13 @@ public final class OffsetsCommand implements Callable<Integer> {
       arity = "0..*",
       paramLabel = "TOPIC[:LIST]",
       description = "Topics with optional partitions, such as orders:0-3,7. Default: all.")
-  private List<String> scopes = List.of();
+  private List<String> topicArguments = List.of();
 
   @Option(
       names = "--group",
       paramLabel = "GROUP",
       description = "Consumer group, in addition to GROUP if given. Repeatable.")
-  private List<String> moreGroups = List.of();
+  private List<String> groupOptionValues = List.of();
 
   @ArgGroup(exclusive = true, multiplicity = "0..1")
   private Action action = new Action();
@@ -99,9 +102,9 @@ public final class OffsetsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     TimeDisplay times = zone.display();
-    List<TopicPartitions> topics = selection.scopes(scopes);
+    List<TopicPartitions> topics = selection.selectedPartitions(topicArguments);
     List<String> groups =
-        Stream.concat(Stream.ofNullable(firstGroup), moreGroups.stream()).toList();
+        Stream.concat(Stream.ofNullable(firstGroup), groupOptionValues.stream()).toList();
     checkOptions(groups, topics);
     checkUnusedOptions();
     if (action.delete || action.deleteOffsets) {
@@ -128,7 +131,8 @@ public final class OffsetsCommand implements Callable<Integer> {
     UnusedOptions unusedOptions = new UnusedOptions(output);
     boolean isDelete = action.delete || action.deleteOffsets;
 
-    unusedOptions.warnIf(output.isTable() && (isDelete || action.csv), "with --csv or --delete", "--zone");
+    unusedOptions.warnIf(
+        output.isTable() && (isDelete || action.csv), "with --csv or --delete", "--zone");
     unusedOptions.checkZone();
     unusedOptions.warnIf(!isDelete, "without --delete", "--yes");
   }
@@ -172,7 +176,7 @@ public final class OffsetsCommand implements Callable<Integer> {
       OffsetsCsv.of(response, output.err()).print(output, response.getResultsCount() > 1);
       tally.printFailuresToStderr(output);
     } else if (output.format() == Format.csv) {
-      new GroupCsv(output).offsets(response);
+      new GroupCsv(output).printOffsets(response);
       tally.printFailures(output);
     } else if (output.format() == Format.kafka) {
       for (OffsetsCsv.Row row : OffsetsCsv.of(response, output.err()).rows()) {
@@ -193,8 +197,10 @@ public final class OffsetsCommand implements Callable<Integer> {
           "--group", "--delete applies to a single group; run it once per group");
     }
     String group = groups.get(0);
-    String offsetsDescription = topics.isEmpty() ? "all offsets" : "the offsets in " + PartitionSet.of(topics);
-    consent.require("This deletes " + offsetsDescription + " of group '" + group + "'", output);
+    String offsetsDescription =
+        topics.isEmpty() ? "all offsets" : "the offsets in " + PartitionSet.of(topics);
+    consent.requireConfirmation(
+        "This deletes " + offsetsDescription + " of group '" + group + "'", output);
     try (Client client = server.connect()) {
       try {
         return topics.isEmpty() ? deleteGroup(client, group) : deleteOffsets(client, group, topics);
@@ -230,7 +236,7 @@ public final class OffsetsCommand implements Callable<Integer> {
     if (output.json()) {
       output.printJson(response);
     } else {
-      output.table(OffsetsTable.deleted(response));
+      output.table(OffsetsTable.deletedOffsetsTable(response));
       printDeleted(group, deletedCount);
     }
     return deletedCount > 0 ? ExitCode.SUCCESS : ExitCode.NOTHING_FOUND;
@@ -239,7 +245,7 @@ public final class OffsetsCommand implements Callable<Integer> {
   private void printDeleted(String group, long count) {
     output.line(
         "deleted "
-            + TopicWords.count(count, "offset")
+            + TopicSummaryText.count(count, "offset")
             + " of group "
             + DisplayText.printable(group));
   }

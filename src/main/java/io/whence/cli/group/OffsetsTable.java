@@ -18,20 +18,20 @@ import io.whence.v1.OffsetStatus;
 
 /** Prints committed offsets and their history. Immutable. */
 record OffsetsTable(OutputOptions output, TimeDisplay times) {
-  private static final int METADATA_COLUMNS = 40;
+  private static final int METADATA_COLUMN_WIDTH = 40;
 
   static void collectFailures(GroupOffsetsResult result, Tally tally) {
     if (result.hasError()) {
-      tally.failed("group " + result.getGroup(), result.getError());
+      tally.addFailure("group " + result.getGroup(), result.getError());
     }
     for (OffsetResult offset : result.getOffsetsList()) {
       if (offset.getStatus() == OffsetStatus.OFFSET_STATUS_FAILED || offset.hasError()) {
-        tally.failed(offset.getTopic(), offset.getPartition(), offset.getError());
+        tally.addFailure(offset.getTopic(), offset.getPartition(), offset.getError());
       }
     }
   }
 
-  static TextTable deleted(DeleteOffsetResponse response) {
+  static TextTable deletedOffsetsTable(DeleteOffsetResponse response) {
     TextTable table =
         new TextTable(
             TextTable.left("topic"), TextTable.right("partition"), TextTable.right("deleted"));
@@ -46,7 +46,9 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
     return table;
   }
 
-  /** Prints the committed offsets of one group, followed by their change history if there is any. */
+  /**
+   * Prints the committed offsets of one group, followed by their change history if there is any.
+   */
   void print(FetchOffsetResponse response, GroupOffsetsResult result) {
     output.line(
         "group "
@@ -95,7 +97,8 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
           committed.hasExpiresAtMs() ? times.text(committed.getExpiresAtMs()) : Cells.none(),
           committed.hasLeaderEpoch() ? committed.getLeaderEpoch() : "",
           committed.hasWriterEpoch() ? committed.getWriterEpoch() : "",
-          DisplayText.truncate(DisplayText.printable(committed.getMetadata()), METADATA_COLUMNS));
+          DisplayText.truncate(
+              DisplayText.printable(committed.getMetadata()), METADATA_COLUMN_WIDTH));
     }
     return table;
   }
@@ -137,7 +140,8 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
 
   private static Cell status(OffsetResult offset) {
     OffsetStatus status = offset.getStatus();
-    String resumeHint = offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
+    String resumeHint =
+        offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
     TextStyle style =
         switch (status) {
           case OFFSET_STATUS_CURRENT -> TextStyle.GREEN;

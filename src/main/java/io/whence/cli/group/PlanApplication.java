@@ -13,13 +13,16 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Applies an offset reset plan (a set of offset changes stored on the server) by calling ApplyReset, and retries while the outcome of the call is unknown. Retrying is safe because the server applies a plan at most once, and returns the original result to repeated calls for as long as it stores the plan. Immutable.
+ * Applies an offset reset plan (a set of offset changes stored on the server) by calling
+ * ApplyReset, and retries while the outcome of the call is unknown. Retrying is safe because the
+ * server applies a plan at most once, and returns the original result to repeated calls for as long
+ * as it stores the plan. Immutable.
  *
  * @param pause waits between attempts
  */
 record PlanApplication(Client client, Watch.Pause pause) {
-  private static final int MAX_CALLS = 5;
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final int MAX_ATTEMPTS = 5;
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
 
   /** The gRPC status codes with which a call can fail even though the server applied the plan. */
   private static final Set<String> AMBIGUOUS_STATUSES =
@@ -28,7 +31,10 @@ record PlanApplication(Client client, Watch.Pause pause) {
   /** The error reasons with which a call can fail even though the server applied the plan. */
   private static final Set<String> AMBIGUOUS_REASONS = Set.of("", "DEADLINE_EXCEEDED", "INTERNAL");
 
-  /** If a retry fails with one of these error reasons, it is still unknown whether an earlier attempt applied the plan. */
+  /**
+   * If a retry fails with one of these error reasons, it is still unknown whether an earlier
+   * attempt applied the plan.
+   */
   private static final Set<String> INCONCLUSIVE_REASONS =
       Set.of(
           "",
@@ -50,7 +56,7 @@ record PlanApplication(Client client, Watch.Pause pause) {
    */
   ApplyResetResponse apply(String group, ApplyResetRequest request) {
     boolean maybeApplied = false;
-    Duration backoff = FIRST_PAUSE;
+    Duration backoff = INITIAL_BACKOFF;
     for (int attempt = 1; ; attempt++) {
       try {
         return client.groups(groups -> groups.applyReset(request));
@@ -61,8 +67,8 @@ record PlanApplication(Client client, Watch.Pause pause) {
         if (!maybeApplied || (!expired && !INCONCLUSIVE_REASONS.contains(failure.reason()))) {
           throw e;
         }
-        if (expired || attempt == MAX_CALLS || !tryPause(backoff)) {
-          throw new OutcomeUnknownException(e, advice(group, request.getSource()));
+        if (expired || attempt == MAX_ATTEMPTS || !tryPause(backoff)) {
+          throw new OutcomeUnknownException(e, unknownOutcomeMessage(group, request.getSource()));
         }
         backoff = backoff.multipliedBy(2);
       }
@@ -87,7 +93,7 @@ record PlanApplication(Client client, Watch.Pause pause) {
     }
   }
 
-  private static String advice(String group, String source) {
+  private static String unknownOutcomeMessage(String group, String source) {
     return "the reset of group '"
         + group
         + "' may have been applied; check with: whence offsets "

@@ -9,7 +9,7 @@ import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.AppliedReset;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.PlanOutcome;
@@ -22,14 +22,17 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** Prints offset reset plans, which list the proposed offset for each partition, and the results of applying them. Immutable. */
+/**
+ * Prints offset reset plans, which list the proposed offset for each partition, and the results of
+ * applying them. Immutable.
+ */
 public record PlanTable(OutputOptions output, TimeDisplay times) {
 
   /** Adds the partitions that could not be planned to the tally's failures. */
   static void collectFailures(PlanResetResponse plan, Tally tally) {
     for (PlannedReset reset : plan.getPartitionsList()) {
       if (reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_FAILED || reset.hasError()) {
-        tally.failed(
+        tally.addFailure(
             "group " + plan.getGroup() + ", " + reset.getTopic(),
             reset.getPartition(),
             reset.getError());
@@ -70,7 +73,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   void print(ApplyResetResponse applied) {
     output.line(
         "reset "
-            + TopicWords.count(applied.getPartitionsCount(), "partition")
+            + TopicSummaryText.count(applied.getPartitionsCount(), "partition")
             + " of group "
             + DisplayText.printable(applied.getGroup()),
         TextStyle.BOLD);
@@ -130,22 +133,32 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
           outcome(reset.getOutcome()),
           Cells.number(reset.hasOffsetBefore(), reset.getOffsetBefore()),
           Cells.number(reset.hasPlannedOffset(), reset.getPlannedOffset()),
-          skipped(List.of(reset)),
-          replayed(List.of(reset)),
+          skippedRecordsCell(List.of(reset)),
+          replayedRecordsCell(List.of(reset)),
           reset.hasTimeDistanceMs()
               ? TimeDisplay.formatSignedDuration(reset.getTimeDistanceMs())
               : "",
           Cells.time(reset.getRecord(), times),
           showsReasonInRow(reset, commonReason) ? reset.getReason() : "");
     }
-    table.sum(
-        "sum", plan.getPartitionsCount(), "", "", "", skipped(resets), replayed(resets), "", "", "");
+    table.setTotals(
+        "sum",
+        plan.getPartitionsCount(),
+        "",
+        "",
+        "",
+        skippedRecordsCell(resets),
+        replayedRecordsCell(resets),
+        "",
+        "",
+        "");
     return table;
   }
 
   /**
-   * Returns whether the explanation of a partition's planned offset (the reason) is printed in its table row. The reason for a fallback offset (proposed when the
-   * target has no match) is too long for a cell, so it is printed below the table.
+   * Returns whether the explanation of a partition's planned offset (the reason) is printed in its
+   * table row. The reason for a fallback offset (proposed when the target has no match) is too long
+   * for a cell, so it is printed below the table.
    */
   private static boolean showsReasonInRow(PlannedReset reset, String commonReason) {
     return reset.getOutcome() != PlanOutcome.PLAN_OUTCOME_FALLBACK
@@ -170,7 +183,9 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     boolean anyCountUnknown =
         plan.getPartitionsList().stream()
             .anyMatch(
-                reset -> isUnknown(reset, reset.hasRecordsSkipped() && reset.hasRecordsReplayed()));
+                reset ->
+                    isRecordCountUnknown(
+                        reset, reset.hasRecordsSkipped() && reset.hasRecordsReplayed()));
     if (anyCountUnknown) {
       output.note("<=: upper bound from the offsets; to count, raise --scan-budget (up to 1G)");
     }
@@ -180,13 +195,14 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   }
 
   /**
-   * Returns whether the number of skipped or replayed records is unknown for a partition that has both a committed and a planned offset.
+   * Returns whether the number of skipped or replayed records is unknown for a partition that has
+   * both a committed and a planned offset.
    */
-  private static boolean isUnknown(PlannedReset reset, boolean hasRecordCount) {
+  private static boolean isRecordCountUnknown(PlannedReset reset, boolean hasRecordCount) {
     return !hasRecordCount && reset.hasOffsetBefore() && reset.hasPlannedOffset();
   }
 
-  private static Cell total(
+  private static Cell recordCountCell(
       List<PlannedReset> resets,
       Predicate<PlannedReset> hasRecordCount,
       ToLongFunction<PlannedReset> count,
@@ -196,21 +212,24 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
       // If the record count is unknown, use the difference between the offsets. This is an upper
       // bound, because it includes compaction gaps and transaction markers.
       sum +=
-          isUnknown(reset, hasRecordCount.test(reset))
+          isRecordCountUnknown(reset, hasRecordCount.test(reset))
               ? Math.max(0, direction * (reset.getPlannedOffset() - reset.getOffsetBefore()))
               : count.applyAsLong(reset);
     }
-    return resets.stream().anyMatch(reset -> isUnknown(reset, hasRecordCount.test(reset)))
+    return resets.stream()
+            .anyMatch(reset -> isRecordCountUnknown(reset, hasRecordCount.test(reset)))
         ? new Cell("<=" + sum, TextStyle.YELLOW)
         : Cells.number(resets.stream().anyMatch(hasRecordCount), sum);
   }
 
-  private static Cell skipped(List<PlannedReset> resets) {
-    return total(resets, PlannedReset::hasRecordsSkipped, PlannedReset::getRecordsSkipped, 1);
+  private static Cell skippedRecordsCell(List<PlannedReset> resets) {
+    return recordCountCell(
+        resets, PlannedReset::hasRecordsSkipped, PlannedReset::getRecordsSkipped, 1);
   }
 
-  private static Cell replayed(List<PlannedReset> resets) {
-    return total(resets, PlannedReset::hasRecordsReplayed, PlannedReset::getRecordsReplayed, -1);
+  private static Cell replayedRecordsCell(List<PlannedReset> resets) {
+    return recordCountCell(
+        resets, PlannedReset::hasRecordsReplayed, PlannedReset::getRecordsReplayed, -1);
   }
 
   private static Cell outcome(PlanOutcome outcome) {

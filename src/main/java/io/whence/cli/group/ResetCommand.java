@@ -14,7 +14,6 @@ import io.whence.cli.options.TimeOptions;
 import io.whence.cli.options.WriterOption;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
-import io.whence.cli.output.Consent;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
@@ -22,7 +21,8 @@ import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextStyle;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.UserConfirmation;
 import io.whence.cli.output.Watch;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
@@ -46,7 +46,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code whence reset} command, which resets the offsets of consumer groups. It first requests a plan for each group, which lists the proposed offset of each partition. The plans are applied only after all of them have been shown, and only if every partition could be planned. Not thread-safe.
+ * The {@code whence reset} command, which resets the offsets of consumer groups. It first requests
+ * a plan for each group, which lists the proposed offset of each partition. The plans are applied
+ * only after all of them have been shown, and only if every partition could be planned. Not
+ * thread-safe.
  */
 @Command(
     name = "reset",
@@ -85,7 +88,8 @@ public final class ResetCommand implements Callable<Integer> {
 
   @Option(
       names = "--export",
-      description = "Print the plan as CSV for --from-file. The plan is not applied unless you add --apply.")
+      description =
+          "Print the plan as CSV for --from-file. The plan is not applied unless you add --apply.")
   private boolean export;
 
   @Option(
@@ -98,10 +102,10 @@ public final class ResetCommand implements Callable<Integer> {
 
   // Accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--reset-offsets", hidden = true)
-  private boolean unusedKafkaAction;
+  private boolean ignoredResetOffsetsFlag;
 
   @ArgGroup(exclusive = true, multiplicity = "1")
-  private ResetTargetChoice target = new ResetTargetChoice();
+  private ResetTargetOptions target = new ResetTargetOptions();
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -119,7 +123,7 @@ public final class ResetCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       List<PlanResetRequest> requests = requests(client, file);
       List<PlanResetResponse> plans = plan(client, requests);
-      fallbacks.requirePlanned(plans);
+      fallbacks.requireAcceptedPartitionsInPlans(plans);
       boolean allPlanned =
           show(
               file.map(rows -> plans.stream().map(rows::markFallbacks).toList()).orElse(plans),
@@ -141,7 +145,7 @@ public final class ResetCommand implements Callable<Integer> {
       }
       int exitCode =
           shouldApply(plans)
-              ? new Application(client, table, waitLimit).run(requests, plans)
+              ? new ConfirmedReset(client, table, waitLimit).run(requests, plans)
               : ExitCode.SUCCESS;
       return exitCode == ExitCode.SUCCESS
           ? GroupWarnings.exitCode(requests, plans, output)
@@ -215,14 +219,15 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   private void printWarnings(Client client, List<PlanResetResponse> plans) {
-    // With --apply, JSON output contains only the results, which do not include the plans' warnings.
+    // With --apply, JSON output contains only the results, which do not include the plans'
+    // warnings.
     boolean plansHidden = export || (output.json() && mode.apply);
     for (PlanResetResponse plan : plans) {
       if (!output.json() || plansHidden) {
         GroupWarnings.printAlways(plan.getGroup(), plan.getWarningsList(), output);
       }
       if (plansHidden) {
-        GroupWarnings.printRowNotes(plan, output);
+        GroupWarnings.printPartitionWarnings(plan, output);
       }
       fallbacks.printDecisions(plan, output);
     }
@@ -252,7 +257,8 @@ public final class ResetCommand implements Callable<Integer> {
             .setScan(budget.options(false));
     if (file.isPresent()) {
       boolean unattended = mode.apply || export;
-      boolean preview = !unattended && (mode.dryRun || !output.isTable() || !Consent.canPrompt());
+      boolean preview =
+          !unattended && (mode.dryRun || !output.isTable() || !UserConfirmation.canPrompt());
       return file.get()
           .requests(
               requestTemplate.build(),
@@ -265,22 +271,31 @@ public final class ResetCommand implements Callable<Integer> {
       output.warn(target.note());
     }
     return scope.groups(client, server.source(), output).entrySet().stream()
-        .map(group -> requestTemplate.clone().setGroup(group.getKey()).addAllTopics(group.getValue()).build())
+        .map(
+            group ->
+                requestTemplate
+                    .clone()
+                    .setGroup(group.getKey())
+                    .addAllTopics(group.getValue())
+                    .build())
         .toList();
   }
 
-  /** Prints the plans if the output mode shows them, and returns whether every partition could be planned. */
+  /**
+   * Prints the plans if the output mode shows them, and returns whether every partition could be
+   * planned.
+   */
   private boolean show(List<PlanResetResponse> plans, PlanTable table) {
     Tally tally = new Tally();
     plans.forEach(plan -> PlanTable.collectFailures(plan, tally));
     if (output.json()) {
       if (!mode.apply || tally.hasFailures() || isEmpty(plans)) {
-        documents(plans);
+        printJsonResponses(plans);
       }
       return !tally.hasFailures();
     }
     if (output.format() == Format.csv) {
-      new GroupCsv(output).plans(plans);
+      new GroupCsv(output).printResetPlans(plans);
     } else if (!export) {
       if (!target.note().isEmpty()) {
         output.line("  " + target.note(), TextStyle.PLAIN);
@@ -301,13 +316,13 @@ public final class ResetCommand implements Callable<Integer> {
 
   private boolean shouldApply(List<PlanResetResponse> plans) {
     if (mode.apply) {
-      requireDecisions(plans);
+      requireFallbackDecisions(plans);
       return true;
     }
     if (isPreview()) {
       return false;
     }
-    if (!Consent.canPrompt()) {
+    if (!UserConfirmation.canPrompt()) {
       throw new BadInputException(
           "--apply",
           "nothing was changed because there is no terminal for a prompt; add --apply to"
@@ -316,20 +331,21 @@ public final class ResetCommand implements Callable<Integer> {
     plans.forEach(plan -> fallbacks.prompt(plan, output));
     String changeSummary =
         plans.stream()
-            .map(this::effect)
+            .map(this::describeChanges)
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
     if (changeSummary.isEmpty()) {
       output.line("nothing to change");
       return false;
     }
-    if (!Consent.isGranted("This resets " + changeSummary + ". Continue?", output)) {
+    if (!UserConfirmation.promptForConfirmation(
+        "This resets " + changeSummary + ". Continue?", output)) {
       throw new BadInputException("--apply", "cancelled; nothing was changed");
     }
     return true;
   }
 
-  private String effect(PlanResetResponse plan) {
+  private String describeChanges(PlanResetResponse plan) {
     if (wait != null && plan.getMembersCount() > 0) {
       return "group '" + plan.getGroup() + "' with a new plan once its members have stopped";
     }
@@ -337,20 +353,23 @@ public final class ResetCommand implements Callable<Integer> {
         plan.getPartitionsList().stream().filter(r -> fallbacks.willCommit(plan, r)).count();
     return changedPartitions == 0
         ? ""
-        : TopicWords.count(changedPartitions, "partition") + " of group '" + plan.getGroup() + "'";
+        : TopicSummaryText.count(changedPartitions, "partition")
+            + " of group '"
+            + plan.getGroup()
+            + "'";
   }
 
-  private void requireDecisions(List<PlanResetResponse> plans) {
+  private void requireFallbackDecisions(List<PlanResetResponse> plans) {
     List<String> undecided = new ArrayList<>();
     for (PlanResetResponse plan : plans) {
-      for (PlannedReset reset : fallbacks.undecided(plan)) {
+      for (PlannedReset reset : fallbacks.undecidedFallbacks(plan)) {
         undecided.add(reset.getTopic() + ":" + reset.getPartition());
       }
     }
     if (!undecided.isEmpty()) {
       throw new BadInputException(
           "--accept-fallbacks",
-          TopicWords.count(undecided.size(), "fallback offset")
+          TopicSummaryText.count(undecided.size(), "fallback offset")
               + " not accepted ("
               + DisplayText.truncate(String.join(", ", undecided), 200)
               + "); nothing was changed. Add --accept-fallbacks, --accept-fallback"
@@ -359,7 +378,7 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   private void export(List<PlanResetResponse> plans) {
-    requireDecisions(plans);
+    requireFallbackDecisions(plans);
     List<Row> rows = new ArrayList<>();
     for (PlanResetResponse plan : plans) {
       for (PlannedReset reset : plan.getPartitionsList()) {
@@ -378,33 +397,35 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   /** Applies the plans after the user has confirmed them. */
-  private final class Application {
+  private final class ConfirmedReset {
     private final Client client;
     private final PlanTable table;
-    private final Optional<GroupStopWait> stop;
+    private final Optional<GroupStopWaiter> stopWaiter;
 
-    Application(Client client, PlanTable table, Optional<Duration> waitLimit) {
+    ConfirmedReset(Client client, PlanTable table, Optional<Duration> waitLimit) {
       this.client = client;
       this.table = table;
-      stop =
+      stopWaiter =
           waitLimit.map(
               limit ->
-                  new GroupStopWait(
+                  new GroupStopWaiter(
                       client, server.source(), output, limit, Ticker.systemTicker(), SLEEP));
     }
 
     int run(List<PlanResetRequest> requests, List<PlanResetResponse> plans) {
-      stop.ifPresent(waiter -> awaitAll(plans, waiter));
+      stopWaiter.ifPresent(waiter -> awaitAll(plans, waiter));
       int exitCode = ExitCode.SUCCESS;
       if (plans.size() == 1) {
         ApplyResetResponse applied =
-            stop.isEmpty() ? apply(plans.get(0)) : applyOrRenew(requests.get(0), plans.get(0));
+            stopWaiter.isEmpty()
+                ? apply(plans.get(0))
+                : applyOrRenew(requests.get(0), plans.get(0));
         if (output.json()) {
           output.printJson(applied);
         }
       } else {
         exitCode =
-            new ResetRun(plans, output)
+            new ResetPlanExecutor(plans, output)
                 .apply(plan -> applyOrRenew(requests.get(plans.indexOf(plan)), plan));
       }
       new UnusedOptions(output).checkWriter(client, server.source());
@@ -412,7 +433,7 @@ public final class ResetCommand implements Callable<Integer> {
     }
 
     /** Waits for all groups to stop before resetting any, so that an interrupt changes nothing. */
-    private void awaitAll(List<PlanResetResponse> plans, GroupStopWait waiter) {
+    private void awaitAll(List<PlanResetResponse> plans, GroupStopWaiter waiter) {
       for (PlanResetResponse plan : plans) {
         if (plan.getMembersCount() > 0 && !waiter.await(plan.getGroup())) {
           output.warn("group '" + plan.getGroup() + "' did not stop within --wait " + wait);
@@ -422,21 +443,23 @@ public final class ResetCommand implements Callable<Integer> {
     }
 
     private ApplyResetResponse applyOrRenew(PlanResetRequest request, PlanResetResponse plan) {
-      PlanRenewal renewal = new PlanRenewal(client, request, plan);
-      if (stop.isEmpty() || plan.getMembersCount() == 0) {
+      PlanRenewer renewal = new PlanRenewer(client, request, plan);
+      if (stopWaiter.isEmpty() || plan.getMembersCount() == 0) {
         try {
           return renewal.applyOrRenew(this::apply);
         } catch (CallFailedException e) {
-          if (stop.isEmpty() || !PlanRenewal.isGroupActive(e)) {
+          if (stopWaiter.isEmpty() || !PlanRenewer.isGroupActive(e)) {
             throw e;
           }
         }
       }
-      return renewal.applyWhenStopped(stop.orElseThrow(), this::showAndApply);
+      return renewal.applyWhenStopped(stopWaiter.orElseThrow(), this::showAndApply);
     }
 
     /**
-     * Shows and applies a plan that was requested again after waiting for the group to stop. The server rejects the plan if it has failed partitions, or fallback offsets that the user has neither accepted nor skipped.
+     * Shows and applies a plan that was requested again after waiting for the group to stop. The
+     * server rejects the plan if it has failed partitions, or fallback offsets that the user has
+     * neither accepted nor skipped.
      */
     private ApplyResetResponse showAndApply(PlanResetResponse renewed) {
       if (renewed.getMembersCount() == 0) {
@@ -461,7 +484,7 @@ public final class ResetCommand implements Callable<Integer> {
       fallbacks.addDecisionsTo(plan, request);
       ApplyResetResponse applied =
           new PlanApplication(client, SLEEP).apply(plan.getGroup(), request.build());
-      GroupWarnings.printNew(plan, applied, output);
+      GroupWarnings.printNewWarnings(plan, applied, output);
       if (printsTable()) {
         table.print(applied);
       }
@@ -470,15 +493,15 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   /** Prints one JSON document: the response itself for one group, or a list for several groups. */
-  private void documents(List<? extends Message> responses) {
+  private void printJsonResponses(List<? extends Message> responses) {
     if (responses.size() == 1) {
       output.printJson(responses.get(0));
     } else {
-      output.line(results(responses));
+      output.line(toJsonList(responses));
     }
   }
 
-  static String results(List<? extends Message> responses) {
+  static String toJsonList(List<? extends Message> responses) {
     return responses.stream()
         .map(OutputOptions::json)
         .collect(Collectors.joining(",\n", "{\"results\": [\n", "\n]}"));

@@ -4,7 +4,7 @@ import io.whence.cli.csv.OffsetsCsv;
 import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.PartitionOffset;
 import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetRequest;
@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * The rows of the {@code --from-file} CSV file that a group offset reset uses. Each row has a group, a partition and an offset. The offset is called a fallback if the tool that wrote the file found no record at the requested reset position and substituted another offset. Immutable.
+ * The rows of the {@code --from-file} CSV file that a group offset reset uses. Each row has a
+ * group, a partition and an offset. The offset is called a fallback if the tool that wrote the file
+ * found no record at the requested reset position and substituted another offset. Immutable.
  */
 record ResetFile(OffsetsCsv csv) {
 
@@ -52,15 +54,19 @@ record ResetFile(OffsetsCsv csv) {
       }
     }
     if (skipped > 0) {
-      output.warn(file + ": skipped " + TopicWords.count(skipped, "row") + " of other groups");
+      output.warn(
+          file + ": skipped " + TopicSummaryText.count(skipped, "row") + " of other groups");
     }
     return new ResetFile(new OffsetsCsv(true, rows, csv.fallbacks()));
   }
 
   /**
-   * Returns one request per group, in file order. The server cannot distinguish fallback offsets from ordinary offsets, so they are filtered here. A row with a fallback offset is included only if {@code keepFallback} returns true for the row and the reason for its fallback.
+   * Returns one request per group, in file order. The server cannot distinguish fallback offsets
+   * from ordinary offsets, so they are filtered here. A row with a fallback offset is included only
+   * if {@code keepFallback} returns true for the row and the reason for its fallback.
    */
-  List<PlanResetRequest> requests(PlanResetRequest requestTemplate, BiPredicate<Row, String> keepFallback) {
+  List<PlanResetRequest> requests(
+      PlanResetRequest requestTemplate, BiPredicate<Row, String> keepFallback) {
     Map<String, PlanResetRequest.Builder> requests = new LinkedHashMap<>();
     for (Row row : csv.rows()) {
       if (fallbackReason(row.group(), row.topic(), row.partition())
@@ -80,7 +86,10 @@ record ResetFile(OffsetsCsv csv) {
     return requests.values().stream().map(PlanResetRequest.Builder::build).toList();
   }
 
-  /** Returns a copy of the plan for display, in which partitions whose offset was a fallback in the file have the outcome {@code FALLBACK}. */
+  /**
+   * Returns a copy of the plan for display, in which partitions whose offset was a fallback in the
+   * file have the outcome {@code FALLBACK}.
+   */
   PlanResetResponse markFallbacks(PlanResetResponse plan) {
     PlanResetResponse.Builder marked = plan.toBuilder();
     for (PlannedReset.Builder reset : marked.getPartitionsBuilderList()) {

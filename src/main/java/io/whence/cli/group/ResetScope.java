@@ -29,7 +29,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options that select the consumer groups and partitions whose offsets are reset. Populated by picocli. */
+/**
+ * The options that select the consumer groups and partitions whose offsets are reset. Populated by
+ * picocli.
+ */
 final class ResetScope {
   @Parameters(
       index = "0",
@@ -53,7 +56,7 @@ final class ResetScope {
       description = "Reset every group with offsets in the topics, or every group in --from-file.")
   private boolean allGroups;
 
-  @Mixin private TopicOptions selection = new TopicOptions();
+  @Mixin private TopicOptions topicOptions = new TopicOptions();
 
   @Option(
       names = "--all-topics",
@@ -61,7 +64,7 @@ final class ResetScope {
   private boolean allTopics;
 
   List<TopicPartitions> topics() {
-    List<TopicPartitions> topics = selection.scopes(arguments);
+    List<TopicPartitions> topics = topicOptions.selectedPartitions(arguments);
     if (allTopics && !topics.isEmpty()) {
       throw new BadInputException(
           "--all-topics", "--all-topics cannot be combined with --topic; omit one of them");
@@ -78,7 +81,10 @@ final class ResetScope {
     return group == null ? groups.stream().distinct().toList() : List.of(group);
   }
 
-  /** Returns a map from each selected group to the topics whose offsets are reset. Not used with {@code --from-file}. */
+  /**
+   * Returns a map from each selected group to the topics whose offsets are reset. Not used with
+   * {@code --from-file}.
+   */
   Map<String, List<TopicPartitions>> groups(Client client, String source, OutputOptions output) {
     List<String> groupNames = namedGroups();
     if (groupNames.isEmpty() && !allGroups) {
@@ -86,11 +92,12 @@ final class ResetScope {
     }
     List<TopicPartitions> topics = topics();
     Map<String, List<TopicPartitions>> selected = new LinkedHashMap<>();
-    (allGroups ? consumerGroups(client, source, topics.isEmpty(), output) : groupNames)
+    (allGroups ? listResettableGroups(client, source, topics.isEmpty(), output) : groupNames)
         .forEach(name -> selected.put(name, topics));
     if (allGroups && !topics.isEmpty()) {
       selected.replaceAll(
-          (name, requestedTopics) -> topicsWithCommittedOffsets(client, source, name, requestedTopics));
+          (name, requestedTopics) ->
+              topicsWithCommittedOffsets(client, source, name, requestedTopics));
       selected.values().removeIf(List::isEmpty);
       if (selected.isEmpty()) {
         output.warn("no group has committed offsets in " + PartitionSet.of(topics));
@@ -100,10 +107,10 @@ final class ResetScope {
   }
 
   /** Lists the groups that can be reset, and prints a warning for the groups that are omitted. */
-  private static List<String> consumerGroups(
+  private static List<String> listResettableGroups(
       Client client, String source, boolean requireCommittedOffsets, OutputOptions output) {
     ListGroupsResponse listing =
-        GroupPages.all(
+        GroupPages.fetchAllPages(
             client, ListGroupsRequest.newBuilder().setSource(source).setIncludeMembers(true));
     listing.getWarningsList().forEach(output::warn);
     List<String> names = new ArrayList<>();
@@ -120,10 +127,13 @@ final class ResetScope {
       if (omissionReason.isEmpty()) {
         names.add(group.getGroup());
       } else {
-        omittedGroupsByReason.computeIfAbsent(omissionReason, key -> new ArrayList<>()).add("'" + group.getGroup() + "'");
+        omittedGroupsByReason
+            .computeIfAbsent(omissionReason, key -> new ArrayList<>())
+            .add("'" + group.getGroup() + "'");
       }
     }
-    omittedGroupsByReason.forEach((omissionReason, groups) -> output.warn(omissionReason + ": " + String.join(", ", groups)));
+    omittedGroupsByReason.forEach(
+        (omissionReason, groups) -> output.warn(omissionReason + ": " + String.join(", ", groups)));
     return names;
   }
 
@@ -137,20 +147,21 @@ final class ResetScope {
             .build();
     GroupOffsetsResult result = client.groups(stub -> stub.fetchOffset(request)).getResults(0);
     if (result.hasError()) {
-      throw unreadable(client, name, result.getError());
+      throw offsetFetchFailure(client, name, result.getError());
     }
     Set<String> committedTopics = new HashSet<>();
     for (OffsetResult offset : result.getOffsetsList()) {
       if (offset.hasCommitted()) {
         committedTopics.add(offset.getTopic());
       } else if (offset.hasError()) {
-        throw unreadable(client, name, offset.getError());
+        throw offsetFetchFailure(client, name, offset.getError());
       }
     }
     return topics.stream().filter(topic -> committedTopics.contains(topic.getTopic())).toList();
   }
 
-  private static CallFailedException unreadable(Client client, String name, PartitionError error) {
+  private static CallFailedException offsetFetchFailure(
+      Client client, String name, PartitionError error) {
     String message =
         "nothing was changed; cannot read the offsets of group '"
             + name

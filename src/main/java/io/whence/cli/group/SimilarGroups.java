@@ -25,7 +25,10 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
     }
   }
 
-  /** Suggests a similar name for each missing group. Suggestions are printed only for table output, because listing all groups can be expensive. */
+  /**
+   * Suggests a similar name for each missing group. Suggestions are printed only for table output,
+   * because listing all groups can be expensive.
+   */
   void suggestFor(List<String> missingGroups) {
     if (missingGroups.isEmpty() || !output.isTable()) {
       return;
@@ -33,7 +36,7 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
     List<String> existingGroups;
     try {
       existingGroups =
-          GroupPages.all(client, ListGroupsRequest.newBuilder().setSource(source))
+          GroupPages.fetchAllPages(client, ListGroupsRequest.newBuilder().setSource(source))
               .getGroupsList()
               .stream()
               .map(GroupSummary::getGroup)
@@ -42,14 +45,14 @@ record SimilarGroups(Client client, String source, OutputOptions output) {
       return; // The command has already reported the missing group.
     }
     for (String name : missingGroups) {
-      nearest(name, existingGroups)
+      closestMatch(name, existingGroups)
           .ifPresent(
               match ->
                   output.warn("did you mean group '" + match + "' instead of '" + name + "'?"));
     }
   }
 
-  static Optional<String> nearest(String name, List<String> existingGroups) {
+  static Optional<String> closestMatch(String name, List<String> existingGroups) {
     int maxDistance = Math.min(MAX_EDITS, name.length() / 3);
     return existingGroups.contains(name)
         ? Optional.empty()

@@ -9,7 +9,10 @@ import io.whence.v1.SourceKind;
 
 /** Warns about options that were given but have no effect. */
 record UnusedOptions(OutputOptions output) {
-  /** If {@code unused} is true, prints a warning for each of the options that appears on the command line. {@code context} ends the warning, for example "with --format csv". */
+  /**
+   * If {@code unused} is true, prints a warning for each of the options that appears on the command
+   * line. {@code context} ends the warning, for example "with --format csv".
+   */
   void warnIf(boolean unused, String context, String... options) {
     for (String option : options) {
       if (unused && isGiven(option)) {
@@ -31,7 +34,9 @@ record UnusedOptions(OutputOptions output) {
   }
 
   /**
-   * Warns if --writer was given for a Kafka source. The option names the author of an offset commit, which Kafka does not store. This method sends a ListTopics request, so call it after the commit or reset. Then a failed request cannot prevent the offset change.
+   * Warns if --writer was given for a Kafka source. The option names the author of an offset
+   * commit, which Kafka does not store. This method sends a ListTopics request, so call it after
+   * the commit or reset. Then a failed request cannot prevent the offset change.
    */
   void checkWriter(Client client, String source) {
     if (!isGiven("--writer")) {

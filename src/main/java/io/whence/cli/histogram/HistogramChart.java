@@ -4,16 +4,19 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.GetHistogramResponse;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** Prints a histogram of record counts as a text chart, with one horizontal bar per time bucket. Immutable. */
+/**
+ * Prints a histogram of record counts as a text chart, with one horizontal bar per time bucket.
+ * Immutable.
+ */
 record HistogramChart(OutputOptions output, TimeDisplay times) {
   private static final int MAX_BAR_COLUMNS = 60;
-  private static final String EIGHTHS = "▏▎▍▌▋▊▉█";
+  private static final String EIGHTH_BLOCK_CHARACTERS = "▏▎▍▌▋▊▉█";
 
   void print(GetHistogramResponse response, String isolation) {
     output.line(
@@ -28,14 +31,14 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
             .formatted(
                 DisplayText.printable(response.getSource()),
                 isolation,
-                TopicWords.count(response.getPartitionsCount(), "partition"),
+                TopicSummaryText.count(response.getPartitionsCount(), "partition"),
                 TimeDisplay.formatDuration(response.getBucketMs())),
         TextStyle.DIM);
     output.line("");
     List<String> labels = labels(response);
     long maxCount = Collections.max(response.getTotalsList());
     String totalText =
-        count(
+        formatCount(
             response.getTotalsList().stream().mapToLong(Long::longValue).sum(),
             response.getIncompleteBuckets() > 0);
     int labelWidth = labels.stream().mapToInt(String::length).max().orElseThrow();
@@ -43,12 +46,13 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
     for (int bucket = 0; bucket < labels.size(); bucket++) {
       long total = response.getTotals(bucket);
       boolean incomplete = bucket < response.getIncompleteBuckets();
-      String text = format.formatted(labels.get(bucket), count(total, incomplete)) + " │";
-      String bar = bar(total, maxCount, Math.min(MAX_BAR_COLUMNS, output.columns() - text.length()));
+      String text = format.formatted(labels.get(bucket), formatCount(total, incomplete)) + " │";
+      String bar =
+          bar(total, maxCount, Math.min(MAX_BAR_COLUMNS, output.columns() - text.length()));
       output.line(
-          text + (incomplete ? TextStyle.YELLOW : TextStyle.GREEN).paint(bar, output.colour()));
+          text + (incomplete ? TextStyle.YELLOW : TextStyle.GREEN).paint(bar, output.useColor()));
     }
-    output.line(TextStyle.BOLD.paint(format.formatted("sum", totalText), output.colour()));
+    output.line(TextStyle.BOLD.paint(format.formatted("sum", totalText), output.useColor()));
     output.line("");
   }
 
@@ -60,7 +64,7 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
         .toList();
   }
 
-  private static String count(long count, boolean isLowerBound) {
+  private static String formatCount(long count, boolean isLowerBound) {
     return (isLowerBound ? "≥" : "") + count;
   }
 
@@ -69,8 +73,10 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
     if (count == 0) {
       return "";
     }
-    int eighthsPerColumn = EIGHTHS.length();
-    int length = (int) Math.max(1, Math.round((double) count / maxCount * columns * eighthsPerColumn));
-    return "█".repeat((length - 1) / eighthsPerColumn) + EIGHTHS.charAt((length - 1) % eighthsPerColumn);
+    int eighthsPerColumn = EIGHTH_BLOCK_CHARACTERS.length();
+    int length =
+        (int) Math.max(1, Math.round((double) count / maxCount * columns * eighthsPerColumn));
+    return "█".repeat((length - 1) / eighthsPerColumn)
+        + EIGHTH_BLOCK_CHARACTERS.charAt((length - 1) % eighthsPerColumn);
   }
 }

@@ -53,7 +53,7 @@ public final class HistogramCommand implements Callable<Integer> {
   @Mixin private IsolationOption isolation = new IsolationOption();
   @Mixin private TimeOptions times = new TimeOptions();
 
-  @Mixin private WindowOptions period = new WindowOptions();
+  @Mixin private WindowOptions windowOptions = new WindowOptions();
 
   @Option(names = "--bucket", paramLabel = "SPAN", description = "Bucket width, such as 5m.")
   private @Nullable String width;
@@ -72,11 +72,11 @@ public final class HistogramCommand implements Callable<Integer> {
           "",
           "histogram needs an index: use --server or --dir, or count one period with 'whence window'");
     }
-    Window window = period.parse(times, "now");
+    Window window = windowOptions.parse(times, "now");
     TimeDisplay display = times.display();
     GetHistogramRequest.Builder requestBuilder = request();
     try (Client client = server.connect()) {
-      GetHistogramRequest request = new HistogramPeriod(client, requestBuilder).apply(window);
+      GetHistogramRequest request = new HistogramTimeRange(client, requestBuilder).apply(window);
       long startNanos = System.nanoTime();
       GetHistogramResponse response = fetch(client, request);
       if (output.isTable()
@@ -87,7 +87,7 @@ public final class HistogramCommand implements Callable<Integer> {
       long callDurationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
       window.notes().forEach(output::info);
       int exitCode = print(response, display);
-      staleness(response, callDurationMs).print(output);
+      stalenessNotes(response, callDurationMs).print(output);
       return exitCode;
     }
   }
@@ -107,22 +107,25 @@ public final class HistogramCommand implements Callable<Integer> {
         : ExitCode.NOTHING_FOUND;
   }
 
-  private StalenessNotes staleness(GetHistogramResponse response, long callDurationMs) {
+  private StalenessNotes stalenessNotes(GetHistogramResponse response, long callDurationMs) {
     StalenessNotes notes = new StalenessNotes();
     if (topic.partitions().isEmpty()) {
-      notes.addPartitionList(response.getTopic(), response.getPartitionListAgeMs(), callDurationMs);
+      notes.checkPartitionListAge(
+          response.getTopic(), response.getPartitionListAgeMs(), callDurationMs);
     }
     response.getPartitionsList().stream()
         .filter(PartitionHistogram::hasCompactionCheckAgeMs)
         .forEach(
             result ->
-                notes.addCompacted(
+                notes.addCompactedPartition(
                     response.getTopic(), result.getPartition(), result.getCompactionCheckAgeMs()));
     return notes;
   }
 
   /**
-   * Requests the histogram. If neither --bucket nor --buckets is given, the server computes the bucket width. If that width is not a round value, such as 5 minutes, the request is repeated with the width rounded up.
+   * Requests the histogram. If neither --bucket nor --buckets is given, the server computes the
+   * bucket width. If that width is not a round value, such as 5 minutes, the request is repeated
+   * with the width rounded up.
    */
   private GetHistogramResponse fetch(Client client, GetHistogramRequest request) {
     GetHistogramResponse response = client.histogram(request);
@@ -132,11 +135,13 @@ public final class HistogramCommand implements Callable<Integer> {
     long roundedWidthMs = roundUp(response.getBucketMs());
     return roundedWidthMs == response.getBucketMs()
         ? response
-        : client.histogram(request.toBuilder().clearMaxBuckets().setBucketMs(roundedWidthMs).build());
+        : client.histogram(
+            request.toBuilder().clearMaxBuckets().setBucketMs(roundedWidthMs).build());
   }
 
   /**
-   * Repeats the request with an earlier start time, so that the buckets start at round times in the display time zone. For example, with 10-minute buckets, a start time of 13:27 becomes 13:20.
+   * Repeats the request with an earlier start time, so that the buckets start at round times in the
+   * display time zone. For example, with 10-minute buckets, a start time of 13:27 becomes 13:20.
    */
   private static GetHistogramResponse alignToRoundTime(
       Client client,
@@ -156,8 +161,8 @@ public final class HistogramCommand implements Callable<Integer> {
       return client.histogram(
           request.toBuilder()
               .setAllowUnusualTime(true)
-              .setFrom(HistogramPeriod.point(fromMs - misalignmentMs))
-              .setTo(HistogramPeriod.point(response.getToMs()))
+              .setFrom(HistogramTimeRange.timePoint(fromMs - misalignmentMs))
+              .setTo(HistogramTimeRange.timePoint(response.getToMs()))
               .setBucketMs(response.getBucketMs())
               .build());
     } catch (CallFailedException e) {
@@ -215,7 +220,7 @@ public final class HistogramCommand implements Callable<Integer> {
     PartitionSet unindexedPartitions = new PartitionSet();
     for (PartitionHistogram partition : response.getPartitionsList()) {
       if (partition.hasError()) {
-        tally.failed(response.getTopic(), partition.getPartition(), partition.getError());
+        tally.addFailure(response.getTopic(), partition.getPartition(), partition.getError());
       } else if (partition.getUnindexedBuckets() > 0) {
         unindexedPartitions.add(response.getTopic(), partition.getPartition());
       } else if (partition.getBounds().getLogStartOffset() > 0

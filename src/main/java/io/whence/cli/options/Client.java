@@ -31,7 +31,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The CLI's gRPC connection to one Whence server. Every call has a deadline. A failed RPC throws {@link CallFailedException}, whereas errors of individual partitions are returned in the response. Not thread-safe.
+ * The CLI's gRPC connection to one Whence server. Every call has a deadline. A failed RPC throws
+ * {@link CallFailedException}, whereas errors of individual partitions are returned in the
+ * response. Not thread-safe.
  */
 public final class Client implements AutoCloseable {
   // A lookup response for 10,000 partitions is about 1 MiB, but a Read response with 10,000
@@ -75,7 +77,7 @@ public final class Client implements AutoCloseable {
   /** Opens a connection to {@code HOST:PORT}; nothing is sent before the first call. */
   public static Client open(String server, Duration timeout, Transport transport) {
     OkHttpChannelBuilder channel =
-        OkHttpChannelBuilder.forTarget("dns:///" + escaped(server), transport.credentials())
+        OkHttpChannelBuilder.forTarget("dns:///" + escapeForUri(server), transport.credentials())
             .flowControlWindow(RECEIVE_WINDOW_BYTES)
             .maxInboundMessageSize(MAX_RESPONSE_BYTES);
     if (!transport.serverName().isEmpty()) {
@@ -85,13 +87,16 @@ public final class Client implements AutoCloseable {
     return new Client(server, timeout, managedChannel, managedChannel::shutdownNow);
   }
 
-  /** Percent-encodes the brackets of an IPv6 address, and the '%' before its zone ID, for use in a URI. */
-  private static String escaped(String server) {
+  /**
+   * Percent-encodes the brackets of an IPv6 address, and the '%' before its zone ID, for use in a
+   * URI.
+   */
+  private static String escapeForUri(String server) {
     return server.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
   }
 
   /** Sets an observer that receives every unary response and watch event before the caller does. */
-  Client observedBy(Consumer<Object> newObserver) {
+  Client withObserver(Consumer<Object> newObserver) {
     observer = newObserver;
     return this;
   }
@@ -132,7 +137,9 @@ public final class Client implements AutoCloseable {
    * @throws CallFailedException if the call fails, even after some events
    */
   public void watch(
-      WatchTimestampRequest request, Duration watchTimeout, Predicate<WatchTimestampResponse> onEvent) {
+      WatchTimestampRequest request,
+      Duration watchTimeout,
+      Predicate<WatchTimestampResponse> onEvent) {
     ResolverServiceBlockingStub stub =
         ResolverServiceGrpc.newBlockingStub(channel)
             .withDeadlineAfter(watchTimeout.toNanos(), TimeUnit.NANOSECONDS);

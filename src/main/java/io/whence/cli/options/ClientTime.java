@@ -27,7 +27,7 @@ public final class ClientTime {
 
   /** Returns the value of the option {@code optionName} as epoch milliseconds, rounded down. */
   public static long epochMs(String optionName, String text, TimeOptions options, Instant now) {
-    TimePoint point = TimeText.parse(optionName, text, options).point();
+    TimePoint point = TimeArgument.parse(optionName, text, options).point();
     try {
       return instant(optionName, point, options, now).toEpochMilli();
     } catch (DateTimeException | ArithmeticException e) {
@@ -44,7 +44,7 @@ public final class ClientTime {
       case TIMESTAMP ->
           Instant.ofEpochSecond(point.getTimestamp().getSeconds(), point.getTimestamp().getNanos());
       case RFC3339 -> OffsetDateTime.parse(point.getRfc3339()).toInstant();
-      case LOCAL_TIME -> local(optionName, point.getLocalTime());
+      case LOCAL_TIME -> resolveLocalTime(optionName, point.getLocalTime());
       case AGO ->
           now.minusSeconds(point.getAgo().getSeconds()).minusNanos(point.getAgo().getNanos());
       case FORM_NOT_SET -> throw new IllegalStateException(optionName + " has no time");
@@ -66,7 +66,7 @@ public final class ClientTime {
     }
   }
 
-  private static Instant local(String optionName, LocalTime time) {
+  private static Instant resolveLocalTime(String optionName, LocalTime time) {
     String text = time.getDateTime();
     ZoneId zone = ZoneId.of(time.getZone());
     LocalDateTime dateTime =

@@ -6,7 +6,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Options that apply only in combination with certain other arguments. An option that has no effect causes a warning instead of an error, because a script may pass the same option on every run, regardless of the other arguments.
+ * Options that apply only in combination with certain other arguments. An option that has no effect
+ * causes a warning instead of an error, because a script may pass the same option on every run,
+ * regardless of the other arguments.
  */
 public interface ConditionalOptions {
   /** Returns a warning for each option that had no effect. Called after the command has run. */

@@ -8,7 +8,9 @@ import picocli.CommandLine.Option;
 
 /**
  * Selects what a lookup does when it exhausts its scan budget, the number of bytes that it may
- * fetch from Kafka. The lookup can fail, keep scanning, or return a bounded result. A bounded result covers only the scanned offsets, so it may miss late (out-of-order) records. Populated by picocli.
+ * fetch from Kafka. The lookup can fail, keep scanning, or return a bounded result. A bounded
+ * result covers only the scanned offsets, so it may miss late (out-of-order) records. Populated by
+ * picocli.
  */
 public final class ExactnessOptions {
   @Mixin private ScanBudgetOption budget = new ScanBudgetOption();
@@ -29,7 +31,8 @@ public final class ExactnessOptions {
   }
 
   /**
-   * Returns the scan options. {@code --exact} also allows bounded results, because a bounded result contains the resume token that the CLI needs to continue the scan.
+   * Returns the scan options. {@code --exact} also allows bounded results, because a bounded result
+   * contains the resume token that the CLI needs to continue the scan.
    */
   public ScanOptions options(OutputOptions output) {
     if (exact && allowBounded) {

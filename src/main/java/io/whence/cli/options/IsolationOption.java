@@ -48,7 +48,7 @@ public final class IsolationOption {
     if (selectedLevel == null) {
       return readCommitted != null
           ? readCommitted
-          : command != null && ServerlessOptions.readsCommitted(command);
+          : command != null && ServerlessOptions.isReadCommittedConfigured(command);
     }
     boolean committed = selectedLevel == Level.read_committed;
     if (readCommitted != null && readCommitted != committed) {

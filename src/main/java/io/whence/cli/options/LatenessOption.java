@@ -23,16 +23,17 @@ public final class LatenessOption {
           "When scanning unindexed offsets, assume that timestamps are out of order by at most"
               + " SPAN, such as 1h."
               + " This downloads less data, but the result is marked as bounded (possibly inexact).")
-  private @Nullable String span;
+  private @Nullable String maxLatenessText;
 
   /** Returns the maximum lateness in milliseconds, or empty if the option was not given. */
   public OptionalLong millis() {
-    String text = span;
+    String text = maxLatenessText;
     if (text == null) {
       return OptionalLong.empty();
     }
     return OptionalLong.of(
-        TimeText.parseOption(NAME, text.strip().equals("0") ? "0s" : text, DurationParser::parse)
+        TimeArgument.parseOption(
+                NAME, text.strip().equals("0") ? "0s" : text, DurationParser::parse)
             .filter(duration -> duration.compareTo(MAX_LATENESS) <= 0)
             .orElseThrow(
                 () ->

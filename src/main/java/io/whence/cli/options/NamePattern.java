@@ -9,7 +9,9 @@ public final class NamePattern {
   private NamePattern() {}
 
   /**
-   * Compiles a glob, such as {@code orders-*}, or a regular expression. The text is treated as a regular expression if it contains {@code .*} or any regular expression syntax other than a dot and the wildcards {@code *} and {@code ?}.
+   * Compiles a glob, such as {@code orders-*}, or a regular expression. The text is treated as a
+   * regular expression if it contains {@code .*} or any regular expression syntax other than a dot
+   * and the wildcards {@code *} and {@code ?}.
    */
   public static Pattern of(String option, String text) {
     boolean glob = text.matches("[\\w.*?-]+") && !text.contains(".*");

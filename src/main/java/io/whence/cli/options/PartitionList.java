@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  * ends, and the partitions are returned in the order in which they are listed.
  */
 public final class PartitionList {
-  private static final Pattern PART = Pattern.compile("\\s*(\\d{1,9})\\s*(?:-\\s*(\\d{1,9})\\s*)?");
+  private static final Pattern PARTITION_OR_RANGE =
+      Pattern.compile("\\s*(\\d{1,9})\\s*(?:-\\s*(\\d{1,9})\\s*)?");
   private static final int MAX_PARTITIONS = 100_000;
 
   private PartitionList() {}
@@ -37,16 +38,17 @@ public final class PartitionList {
             .strip();
     if (!text.isBlank() && !list.matches("(?i)all|\\*")) {
       for (String item : list.split(" ?[,;] ?| ", -1)) {
-        addPart(optionName, partitions, text, item);
+        addPartitionOrRange(optionName, partitions, text, item);
       }
     }
     return List.copyOf(partitions);
   }
 
-  private static void addPart(String optionName, List<Integer> partitions, String text, String item) {
-    Matcher matcher = PART.matcher(item);
+  private static void addPartitionOrRange(
+      String optionName, List<Integer> partitions, String text, String item) {
+    Matcher matcher = PARTITION_OR_RANGE.matcher(item);
     if (!matcher.matches()) {
-      throw invalid(
+      throw invalidListError(
           optionName,
           text,
           "'" + DisplayText.truncate(item, 40) + "' is neither a partition nor a range");
@@ -54,17 +56,20 @@ public final class PartitionList {
     int first = Integer.parseInt(matcher.group(1));
     int last = matcher.group(2) == null ? first : Integer.parseInt(matcher.group(2));
     if (last < first) {
-      throw invalid(optionName, text, "the range '" + item.strip() + "' ends before it starts");
+      throw invalidListError(
+          optionName, text, "the range '" + item.strip() + "' ends before it starts");
     }
     if (last - first >= MAX_PARTITIONS - partitions.size()) {
-      throw invalid(optionName, text, "the list has more than " + MAX_PARTITIONS + " partitions");
+      throw invalidListError(
+          optionName, text, "the list has more than " + MAX_PARTITIONS + " partitions");
     }
     for (int partition = first; partition <= last; partition++) {
       partitions.add(partition);
     }
   }
 
-  private static BadInputException invalid(String optionName, String text, String problem) {
+  private static BadInputException invalidListError(
+      String optionName, String text, String problem) {
     return new BadInputException(
         optionName,
         optionName

@@ -83,7 +83,10 @@ public final class PositionChoice {
     return position.build();
   }
 
-  /** Returns a note that explains how the time argument was interpreted, or an empty string if the argument was unambiguous. */
+  /**
+   * Returns a note that explains how the time argument was interpreted, or an empty string if the
+   * argument was unambiguous.
+   */
   public String note() {
     return note;
   }
@@ -106,15 +109,15 @@ public final class PositionChoice {
   }
 
   private TimePoint time(String optionName, String text, TimeOptions options) {
-    TimeText time = TimeText.parse(optionName, text, options);
+    TimeArgument time = TimeArgument.parse(optionName, text, options);
     note = time.note();
     return time.point();
   }
 
   /** Parses the value of the option {@code optionName} as a duration before now. */
   public static TimePoint parseDurationAgo(String optionName, String text) {
-    return TimeText.parseOption(optionName, text, TimeParser::ago)
-        .map(TimeText::ago)
+    return TimeArgument.parseOption(optionName, text, TimeParser::ago)
+        .map(TimeArgument::ago)
         .orElseThrow(
             () ->
                 new BadInputException(

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 /** Selects the partitions and the isolation level of a lookup. Populated by picocli. */
 public final class QueryOptions implements ConditionalOptions {
-  private static final Set<String> INTERNAL =
+  private static final Set<String> INTERNAL_TOPICS =
       Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
   @Parameters(
@@ -52,17 +52,17 @@ public final class QueryOptions implements ConditionalOptions {
   private boolean excludeInternal;
 
   private boolean hasPatterns;
-  private String refreshProblem = "";
+  private String metadataRefreshError = "";
 
   /**
    * Returns the explicitly named topics in order, followed by the additional partitions that the
    * patterns match. An entry without partitions selects the whole topic. Calls ListTopics only if
    * there is a pattern.
    */
-  public List<TopicPartitions> scopes(Client client, String source) {
+  public List<TopicPartitions> selectedPartitions(Client client, String source) {
     List<TopicPartitions> scopes = new ArrayList<>();
     List<TopicPattern> patterns = new ArrayList<>();
-    for (TopicPartitions scope : topics.named(arguments)) {
+    for (TopicPartitions scope : topics.parseTopics(arguments)) {
       if (TopicPattern.isPattern(scope.getTopic())) {
         patterns.add(TopicPattern.of("--topic", scope.getTopic(), scope.getPartitionsList()));
       } else {
@@ -76,13 +76,13 @@ public final class QueryOptions implements ConditionalOptions {
       throw new BadInputException(
           "--partitions", "--partitions cannot be combined with --topic-partitions");
     }
-    kafkaSpecs.forEach(spec -> patterns.add(TopicPattern.ofKafka(spec)));
+    kafkaSpecs.forEach(spec -> patterns.add(TopicPattern.parseKafkaSpec(spec)));
     hasPatterns = !patterns.isEmpty();
     if (hasPatterns) {
       ListTopicsRequest request =
           ListTopicsRequest.newBuilder().setSource(source).setRefresh(true).build();
       ListTopicsResponse listing = client.log(log -> log.listTopics(request));
-      refreshProblem = listing.getRefreshProblem();
+      metadataRefreshError = listing.getRefreshProblem();
       addMatches(patterns, listing, scopes);
     }
     if (scopes.isEmpty()) {
@@ -96,14 +96,14 @@ public final class QueryOptions implements ConditionalOptions {
   public Stream<String> unusedOptionWarnings(Format format) {
     return Stream.of(
             ConditionalOptions.when(
-                !refreshProblem.isEmpty(),
-                "the patterns may miss new topics and partitions: " + refreshProblem),
+                !metadataRefreshError.isEmpty(),
+                "the patterns may miss new topics and partitions: " + metadataRefreshError),
             ConditionalOptions.when(
                 excludeInternal && !hasPatterns,
                 "--exclude-internal-topics has no effect without a pattern or --all-topics"),
             ConditionalOptions.when(
-                !allTopics && topics.overridesPartitions(arguments),
-                TopicOptions.UNUSED_PARTITIONS))
+                !allTopics && topics.isPartitionsOptionUnused(arguments),
+                TopicOptions.UNUSED_PARTITIONS_WARNING))
         .flatMap(warnings -> warnings);
   }
 
@@ -111,7 +111,7 @@ public final class QueryOptions implements ConditionalOptions {
       List<TopicPattern> patterns, ListTopicsResponse listing, List<TopicPartitions> scopes) {
     List<TopicSummary> candidates =
         listing.getTopicsList().stream()
-            .filter(topic -> !excludeInternal || !INTERNAL.contains(topic.getTopic()))
+            .filter(topic -> !excludeInternal || !INTERNAL_TOPICS.contains(topic.getTopic()))
             .toList();
     Map<String, Set<Integer>> matches = new TreeMap<>();
     patterns.forEach(pattern -> pattern.select(candidates, matches));
@@ -120,7 +120,8 @@ public final class QueryOptions implements ConditionalOptions {
           .getOrDefault(namedTopic.getTopic(), new TreeSet<>())
           .removeIf(
               partition ->
-                  namedTopic.getPartitionsCount() == 0 || namedTopic.getPartitionsList().contains(partition));
+                  namedTopic.getPartitionsCount() == 0
+                      || namedTopic.getPartitionsList().contains(partition));
     }
     matches.values().removeIf(Set::isEmpty);
     Set<String> namedTopics =

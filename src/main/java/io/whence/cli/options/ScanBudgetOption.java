@@ -56,7 +56,10 @@ public final class ScanBudgetOption {
         "--scan-budget '" + text + "': expected a size of at most 1G, such as 256M");
   }
 
-  /** Returns whether a lookup failed because its scan of Kafka stopped early, leaving some offsets unscanned. */
+  /**
+   * Returns whether a lookup failed because its scan of Kafka stopped early, leaving some offsets
+   * unscanned.
+   */
   public static boolean wasExceeded(PartitionError error) {
     return error.containsMetadata("unscanned_offsets");
   }

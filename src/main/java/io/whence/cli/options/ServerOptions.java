@@ -10,7 +10,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Selects the Whence server and the source, which is a named Kafka cluster or other set of logs on that server. Populated by picocli. */
+/**
+ * Selects the Whence server and the source, which is a named Kafka cluster or other set of logs on
+ * that server. Populated by picocli.
+ */
 public final class ServerOptions {
   private static final int DEFAULT_PORT = 9000;
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
@@ -55,7 +58,7 @@ public final class ServerOptions {
         serverless
             .connect(source, timeout(), command)
             .orElseGet(() -> Client.open(address(), timeout(), token.addTo(tls.transport())));
-    return command == null ? client : client.observedBy(new EventTimeNotes(command)::observe);
+    return command == null ? client : client.withObserver(new EventTimeNotes(command)::observe);
   }
 
   private String address() {

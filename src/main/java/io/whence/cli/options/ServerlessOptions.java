@@ -43,7 +43,7 @@ final class ServerlessOptions {
   /**
    * Returns whether the {@code --command-config} file sets {@code isolation.level=read_committed}.
    */
-  static boolean readsCommitted(CommandSpec command) {
+  static boolean isReadCommittedConfigured(CommandSpec command) {
     ParseResult parsed = command.commandLine().getParseResult();
     return parsed.hasMatchedOption("--bootstrap-server")
         && parsed.hasMatchedOption("--command-config")
@@ -74,7 +74,8 @@ final class ServerlessOptions {
   }
 
   /**
-   * Rejects options that apply only to a Whence server. Ignoring them would be misleading: for example, the user might assume that --tls encrypts the Kafka connection.
+   * Rejects options that apply only to a Whence server. Ignoring them would be misleading: for
+   * example, the user might assume that --tls encrypts the Kafka connection.
    */
   private void rejectConflicts(CommandSpec command) {
     String serverlessOption = bootstrap != null ? "--bootstrap-server" : "--dir";

@@ -16,12 +16,12 @@ public final class SingleTopicOptions {
   @Mixin private TopicOptions options = new TopicOptions();
 
   public String topic() {
-    return scope().getTopic();
+    return topicPartitions().getTopic();
   }
 
   /** Returns the selected partitions, or an empty list for all. */
   public List<Integer> partitions() {
-    return scope().getPartitionsList();
+    return topicPartitions().getPartitionsList();
   }
 
   /** Returns the selected partition, for commands that operate on exactly one partition. */
@@ -33,8 +33,8 @@ public final class SingleTopicOptions {
     return partitions().get(0);
   }
 
-  private TopicPartitions scope() {
-    List<TopicPartitions> scopes = options.named(Stream.ofNullable(argument).toList());
+  private TopicPartitions topicPartitions() {
+    List<TopicPartitions> scopes = options.parseTopics(Stream.ofNullable(argument).toList());
     if (scopes.size() != 1) {
       throw new BadInputException(
           "--topic", "specify exactly one topic, as an argument or with --topic");

@@ -69,7 +69,10 @@ public final class TimeOptions implements ConditionalOptions {
     return options;
   }
 
-  /** Parses a time argument. Also records the form of the time, so that options that had no effect can be reported later. */
+  /**
+   * Parses a time argument. Also records the form of the time, so that options that had no effect
+   * can be reported later.
+   */
   ParsedTime parse(String text) {
     ParsedTime time =
         new TimeParser(zone(), Optional.ofNullable(unit), allowUnusualTime, Instant.now())
@@ -84,7 +87,7 @@ public final class TimeOptions implements ConditionalOptions {
   }
 
   /** Returns how to resolve a local time that a daylight saving change repeats or skips. */
-  LocalTimeChoice choice() {
+  LocalTimeChoice localTimeChoice() {
     if (clockChange == null) {
       return LocalTimeChoice.LOCAL_TIME_CHOICE_UNSPECIFIED;
     }
@@ -129,6 +132,6 @@ public final class TimeOptions implements ConditionalOptions {
   private Optional<ZoneId> zone() {
     return zone.isBlank()
         ? Optional.empty()
-        : Optional.of(TimeText.parseOption("--zone", zone, ZoneParser::parse));
+        : Optional.of(TimeArgument.parseOption("--zone", zone, ZoneParser::parse));
   }
 }

@@ -19,11 +19,11 @@ import picocli.CommandLine.Spec;
 
 /** Configures TLS to a Whence server. Populated by picocli. */
 final class TlsOptions implements ConditionalOptions {
-  private static final String CA = "--tls-ca";
-  private static final String CERTIFICATE = "--tls-cert";
-  private static final String KEY = "--tls-key";
-  private static final String CERTIFICATES = "PEM (-----BEGIN CERTIFICATE-----)";
-  private static final String PRIVATE_KEY =
+  private static final String CA_OPTION = "--tls-ca";
+  private static final String CERTIFICATE_OPTION = "--tls-cert";
+  private static final String KEY_OPTION = "--tls-key";
+  private static final String EXPECTED_CERTIFICATE_FORMAT = "PEM (-----BEGIN CERTIFICATE-----)";
+  private static final String EXPECTED_KEY_FORMAT =
       "an unencrypted PKCS#8 key (-----BEGIN PRIVATE KEY-----); convert it with openssl"
           + " pkcs8 -topk8 -nocrypt";
 
@@ -37,7 +37,7 @@ final class TlsOptions implements ConditionalOptions {
   private boolean tls;
 
   @Option(
-      names = CA,
+      names = CA_OPTION,
       paramLabel = "FILE",
       defaultValue = "${env:WHENCE_TLS_CA:-}",
       description =
@@ -45,14 +45,14 @@ final class TlsOptions implements ConditionalOptions {
   private String ca = "";
 
   @Option(
-      names = CERTIFICATE,
+      names = CERTIFICATE_OPTION,
       paramLabel = "FILE",
       defaultValue = "${env:WHENCE_TLS_CERT:-}",
       description = "Client certificate (PEM) for mutual TLS. Default: WHENCE_TLS_CERT.")
   private String certificate = "";
 
   @Option(
-      names = KEY,
+      names = KEY_OPTION,
       paramLabel = "FILE",
       defaultValue = "${env:WHENCE_TLS_KEY:-}",
       description = "Client private key (PEM, PKCS#8). Default: WHENCE_TLS_KEY.")
@@ -72,23 +72,23 @@ final class TlsOptions implements ConditionalOptions {
 
   /** Reads the certificate and key files. */
   Transport transport() {
-    if (!tls && !isImplied()) {
+    if (!tls && !isImpliedByOtherOptions()) {
       return Transport.PLAINTEXT;
     }
     TlsChannelCredentials.Builder credentials = TlsChannelCredentials.newBuilder();
     if (!ca.isEmpty()) {
-      requireCertificates(CA, ca);
-      read(CA, ca, () -> credentials.trustManager(new File(ca)));
+      requireCertificates(CA_OPTION, ca);
+      read(CA_OPTION, ca, () -> credentials.trustManager(new File(ca)));
     }
     if (certificate.isEmpty() != key.isEmpty()) {
-      String missing = certificate.isEmpty() ? CERTIFICATE : KEY;
+      String missing = certificate.isEmpty() ? CERTIFICATE_OPTION : KEY_OPTION;
       throw new BadInputException(
           missing, missing + " is missing; specify both the certificate and its key");
     }
     if (!certificate.isEmpty()) {
-      requireCertificates(CERTIFICATE, certificate);
+      requireCertificates(CERTIFICATE_OPTION, certificate);
       read(
-          CERTIFICATE,
+          CERTIFICATE_OPTION,
           certificate,
           () -> credentials.keyManager(new File(certificate), readableKeyFile(key)));
     }
@@ -105,11 +105,11 @@ final class TlsOptions implements ConditionalOptions {
         !tls
             && command != null
             && command.commandLine().getParseResult().hasMatchedOption("--tls")
-            && isImplied(),
+            && isImpliedByOtherOptions(),
         "--tls=false has no effect, because another TLS option or variable implies TLS");
   }
 
-  private boolean isImplied() {
+  private boolean isImpliedByOtherOptions() {
     return !ca.isEmpty() || !certificate.isEmpty() || !key.isEmpty() || !serverName.isEmpty();
   }
 
@@ -123,25 +123,31 @@ final class TlsOptions implements ConditionalOptions {
               return option;
             }
           } catch (CertificateException e) {
-            throw unusable(
-                option, path, "contains no certificate, or a malformed one", CERTIFICATES);
+            throw invalidFileError(
+                option,
+                path,
+                "contains no certificate, or a malformed one",
+                EXPECTED_CERTIFICATE_FORMAT);
           }
-          throw unusable(option, path, "contains no certificate", CERTIFICATES);
+          throw invalidFileError(
+              option, path, "contains no certificate", EXPECTED_CERTIFICATE_FORMAT);
         });
   }
 
   /**
-   * Validates the private key by creating a channel builder, because gRPC does not parse the key until a builder is created.
+   * Validates the private key by creating a channel builder, because gRPC does not parse the key
+   * until a builder is created.
    */
   private void requireUsableKey(ChannelCredentials credentials) {
     try {
       OkHttpChannelBuilder unused = OkHttpChannelBuilder.forTarget("dns:///localhost", credentials);
     } catch (IllegalArgumentException e) {
-      throw unusable(KEY, key, "contains no usable private key", PRIVATE_KEY);
+      throw invalidFileError(
+          KEY_OPTION, key, "contains no usable private key", EXPECTED_KEY_FORMAT);
     }
   }
 
-  private static BadInputException unusable(
+  private static BadInputException invalidFileError(
       String option, String path, String problem, String expected) {
     return new BadInputException(
         option, option + " '" + path + "' " + problem + "; expected " + expected);
@@ -155,7 +161,8 @@ final class TlsOptions implements ConditionalOptions {
     File file = new File(path);
     if (!file.canRead()) {
       throw new BadInputException(
-          KEY, KEY + " '" + path + "' cannot be read; check the path and permissions");
+          KEY_OPTION,
+          KEY_OPTION + " '" + path + "' cannot be read; check the path and permissions");
     }
     return file;
   }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
  * ps} would show it to other users.
  */
 final class TokenOptions {
-  private static final String VARIABLE = "WHENCE_TOKEN";
+  private static final String ENVIRONMENT_VARIABLE = "WHENCE_TOKEN";
   private static final String OPTION = "--token-file";
   private static final int MAX_BYTES = 64 << 10;
 
@@ -34,7 +34,8 @@ final class TokenOptions {
   private @Nullable Path file;
 
   /**
-   * The contents of the token file. They are cached because a command may connect several times, and the file may be a pipe that can be read only once.
+   * The contents of the token file. They are cached because a command may connect several times,
+   * and the file may be a pipe that can be read only once.
    */
   private @Nullable String fileText;
 
@@ -44,16 +45,17 @@ final class TokenOptions {
             token ->
                 new Transport(
                     CompositeChannelCredentials.create(
-                        transport.credentials(), new Bearer(rotating(token))),
+                        transport.credentials(),
+                        new BearerTokenCredentials(reloadingTokenSupplier(token))),
                     transport.serverName()))
         .orElse(transport);
   }
 
   Optional<String> token(Map<String, String> environment) {
     if (file == null) {
-      return Optional.ofNullable(environment.get(VARIABLE))
+      return Optional.ofNullable(environment.get(ENVIRONMENT_VARIABLE))
           .filter(text -> !text.isBlank())
-          .map(text -> validate(VARIABLE, text));
+          .map(text -> validate(ENVIRONMENT_VARIABLE, text));
     }
     if (fileText == null) {
       fileText = read(file);
@@ -62,9 +64,11 @@ final class TokenOptions {
   }
 
   /**
-   * Returns a supplier that rereads the token file for each RPC, because Kubernetes periodically replaces service account tokens. A file that is not a regular file, such as a pipe, is not reread.
+   * Returns a supplier that rereads the token file for each RPC, because Kubernetes periodically
+   * replaces service account tokens. A file that is not a regular file, such as a pipe, is not
+   * reread.
    */
-  Supplier<String> rotating(String initialToken) {
+  Supplier<String> reloadingTokenSupplier(String initialToken) {
     Path path = file;
     AtomicReference<String> latestToken = new AtomicReference<>(initialToken);
     return () -> {
@@ -105,10 +109,10 @@ final class TokenOptions {
     return token;
   }
 
-  private static final class Bearer extends CallCredentials {
+  private static final class BearerTokenCredentials extends CallCredentials {
     private final Supplier<String> token;
 
-    Bearer(Supplier<String> token) {
+    BearerTokenCredentials(Supplier<String> token) {
       this.token = token;
     }
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 
 /** The topic and partition options that commands share. Populated by picocli. */
 public final class TopicOptions implements ConditionalOptions {
-  static final String UNUSED_PARTITIONS =
+  static final String UNUSED_PARTITIONS_WARNING =
       "--partitions has no effect, because every topic has its own partition list";
 
   @Option(
@@ -38,25 +38,25 @@ public final class TopicOptions implements ConditionalOptions {
    * Returns the topics from the positional arguments and {@code --topic}. An empty partition list
    * selects all partitions.
    */
-  public List<TopicPartitions> scopes(List<String> arguments) {
-    List<TopicPartitions> scopes = named(arguments);
+  public List<TopicPartitions> selectedPartitions(List<String> arguments) {
+    List<TopicPartitions> scopes = parseTopics(arguments);
     if (scopes.isEmpty() && !partitions().isEmpty()) {
       throw new BadInputException("--partitions", "--partitions requires a TOPIC");
     }
-    partitionsUnused = overridesPartitions(arguments);
+    partitionsUnused = isPartitionsOptionUnused(arguments);
     return scopes;
   }
 
   @Override
   public Stream<String> unusedOptionWarnings(Format format) {
-    return ConditionalOptions.when(partitionsUnused, UNUSED_PARTITIONS);
+    return ConditionalOptions.when(partitionsUnused, UNUSED_PARTITIONS_WARNING);
   }
 
-  List<TopicPartitions> named(List<String> arguments) {
+  List<TopicPartitions> parseTopics(List<String> arguments) {
     List<Integer> defaultPartitions = partitions();
     return Stream.concat(
-            TopicScope.parseAll("TOPIC", arguments).stream(),
-            TopicScope.parseAll("--topic", topics).stream())
+            TopicPartitionsParser.parseAll("TOPIC", arguments).stream(),
+            TopicPartitionsParser.parseAll("--topic", topics).stream())
         .map(
             scope ->
                 scope.getPartitionsCount() > 0
@@ -65,12 +65,15 @@ public final class TopicOptions implements ConditionalOptions {
         .toList();
   }
 
-  /** Returns whether --partitions was given but has no effect, because every topic argument has its own partition list. */
-  public boolean overridesPartitions(List<String> arguments) {
+  /**
+   * Returns whether --partitions was given but has no effect, because every topic argument has its
+   * own partition list.
+   */
+  public boolean isPartitionsOptionUnused(List<String> arguments) {
     return !partitions().isEmpty()
         && Stream.concat(
-                TopicScope.parseAll("TOPIC", arguments).stream(),
-                TopicScope.parseAll("--topic", topics).stream())
+                TopicPartitionsParser.parseAll("TOPIC", arguments).stream(),
+                TopicPartitionsParser.parseAll("--topic", topics).stream())
             .allMatch(scope -> scope.getPartitionsCount() > 0);
   }
 

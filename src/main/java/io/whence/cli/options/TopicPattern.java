@@ -13,12 +13,17 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A topic name pattern with a partition filter. The pattern must match the entire topic name, and only partitions that exist are selected. Immutable.
+ * A topic name pattern with a partition filter. The pattern must match the entire topic name, and
+ * only partitions that exist are selected. Immutable.
  *
  * @param text the pattern as it was given on the command line
  */
 record TopicPattern(
-    String field, String text, Pattern names, IntPredicate partitions, boolean allPartitions) {
+    String optionName,
+    String text,
+    Pattern namePattern,
+    IntPredicate partitions,
+    boolean allPartitions) {
   private static final Pattern KAFKA_SPEC =
       Pattern.compile("([^:]*)(?::(?:(\\d{1,9})|(\\d{1,9})?-(\\d{1,9})?)?)?");
 
@@ -38,9 +43,10 @@ record TopicPattern(
   }
 
   /**
-   * Parses one item in the syntax of {@code kafka-get-offsets --topic-partitions}, in which the end of a partition range is exclusive.
+   * Parses one item in the syntax of {@code kafka-get-offsets --topic-partitions}, in which the end
+   * of a partition range is exclusive.
    */
-  static TopicPattern ofKafka(String text) {
+  static TopicPattern parseKafkaSpec(String text) {
     String optionName = "--topic-partitions";
     Matcher spec = KAFKA_SPEC.matcher(text.strip());
     if (text.isBlank() || !spec.matches()) {
@@ -62,16 +68,17 @@ record TopicPattern(
   }
 
   boolean selectsAllPartitions(String topic) {
-    return allPartitions && names.matcher(topic).matches();
+    return allPartitions && namePattern.matcher(topic).matches();
   }
 
   /**
-   * Adds the matching partitions to {@code selected}. Throws if nothing matches, because the pattern is then probably mistyped.
+   * Adds the matching partitions to {@code selected}. Throws if nothing matches, because the
+   * pattern is then probably mistyped.
    */
   void select(List<TopicSummary> topics, Map<String, Set<Integer>> selected) {
     boolean matched = false;
     for (TopicSummary topic : topics) {
-      if (names.matcher(topic.getTopic()).matches()) {
+      if (namePattern.matcher(topic.getTopic()).matches()) {
         for (int partition :
             IntStream.range(0, topic.getPartitionCount()).filter(partitions).toArray()) {
           selected.computeIfAbsent(topic.getTopic(), name -> new TreeSet<>()).add(partition);
@@ -81,7 +88,7 @@ record TopicPattern(
     }
     if (!matched) {
       throw new BadInputException(
-          field,
+          optionName,
           "no topic partition matches '" + text + "'; run 'whence topics' to list the topics");
     }
   }

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The time window {@code [from, to)} that was given on the command line, in the form that requests use. Immutable.
+ * The time window {@code [from, to)} that was given on the command line, in the form that requests
+ * use. Immutable.
  *
- * @param allowUnusualTime whether the server should accept epoch milliseconds that look like another unit
+ * @param allowUnusualTime whether the server should accept epoch milliseconds that look like
+ *     another unit
  * @param notes explanations of how any ambiguous arguments were interpreted
  * @param computed whether the start or end is computed from the current time or from {@code --for}
  */
@@ -20,7 +22,8 @@ public record Window(
   static final TimePoint EARLIEST = TimePoint.newBuilder().setEpochMs(0).build();
 
   /**
-   * The window end for {@code --to latest}. It includes even far-future timestamps, which occur, for example, when a producer mistakenly sets timestamps in microseconds.
+   * The window end for {@code --to latest}. It includes even far-future timestamps, which occur,
+   * for example, when a producer mistakenly sets timestamps in microseconds.
    */
   static final TimePoint LATEST = TimePoint.newBuilder().setEpochMs(Long.MAX_VALUE).build();
 

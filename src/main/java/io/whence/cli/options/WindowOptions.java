@@ -48,7 +48,10 @@ public final class WindowOptions {
     return from != null || to != null || length != null;
   }
 
-  /** Returns the window. The start defaults to {@code earliest}, and the end defaults to {@code latest}. */
+  /**
+   * Returns the window. The start defaults to {@code earliest}, and the end defaults to {@code
+   * latest}.
+   */
   public Window parse(TimeOptions times) {
     return parse(times, "latest");
   }
@@ -86,7 +89,7 @@ public final class WindowOptions {
   private Window withLength(String text, TimeOptions times) {
     Bound anchor = anchor(times);
     Duration span =
-        TimeText.parseOption("--for", text, DurationParser::parse)
+        TimeArgument.parseOption("--for", text, DurationParser::parse)
             .filter(duration -> !duration.isZero())
             .orElseThrow(() -> invalidLength(text, "expected a positive duration, such as 90m"));
     Duration shift = from != null ? span : span.negated();
@@ -96,7 +99,7 @@ public final class WindowOptions {
       Duration ago =
           Duration.ofSeconds(anchorPoint.getAgo().getSeconds(), anchorPoint.getAgo().getNanos());
       if (anchorPoint.hasAgo() && !ago.minus(shift).isNegative()) {
-        computedPoint = TimeText.ago(ago.minus(shift));
+        computedPoint = TimeArgument.ago(ago.minus(shift));
       } else {
         // Compute both bounds from the client's clock, so that the length is exact.
         Instant instant = ClientTime.instant(anchor.option(), anchorPoint, times, Instant.now());
@@ -137,7 +140,10 @@ public final class WindowOptions {
     return new BadInputException("--for", "--for '" + text + "': " + problem);
   }
 
-  /** The start or end of a window. A bound is open (unlimited) if it was given as {@code earliest} or {@code latest}, and relative if it depends on the current time. */
+  /**
+   * The start or end of a window. A bound is open (unlimited) if it was given as {@code earliest}
+   * or {@code latest}, and relative if it depends on the current time.
+   */
   private record Bound(
       String option, TimePoint point, List<String> notes, boolean open, boolean relative) {
     static Bound parse(String option, String text, String openKeyword, TimeOptions times) {
@@ -157,7 +163,7 @@ public final class WindowOptions {
                 + " "
                 + openKeyword);
       }
-      TimeText time = TimeText.parse(option, text, times);
+      TimeArgument time = TimeArgument.parse(option, text, times);
       return new Bound(
           option,
           time.point(),

@@ -4,7 +4,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import picocli.CommandLine.Option;
 
-/** The {@code --writer} option, which names the author of an offset commit. The name is stored in the group's history of committed offsets. Populated by picocli. */
+/**
+ * The {@code --writer} option, which names the author of an offset commit. The name is stored in
+ * the group's history of committed offsets. Populated by picocli.
+ */
 public final class WriterOption {
   /** The maximum length of {@code CommitOffsetRequest.writer}. */
   private static final int MAX_CHARACTERS = 255;
@@ -15,7 +18,10 @@ public final class WriterOption {
       description = "Name to record in the offset history. Default: user@host.")
   private String writer = "";
 
-  /** Returns the value of {@code --writer}. The default is user@host, truncated to the maximum length. */
+  /**
+   * Returns the value of {@code --writer}. The default is user@host, truncated to the maximum
+   * length.
+   */
   public String name() {
     if (!writer.isBlank()) {
       return writer.strip();

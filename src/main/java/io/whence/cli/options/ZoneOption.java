@@ -5,7 +5,10 @@ import io.whence.cli.output.TimeDisplay;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The {@code --zone} option for commands that display times but take no time arguments. Populated by picocli. */
+/**
+ * The {@code --zone} option for commands that display times but take no time arguments. Populated
+ * by picocli.
+ */
 public final class ZoneOption implements ConditionalOptions {
   @Option(
       names = "--zone",

@@ -4,16 +4,16 @@ package io.whence.cli.output;
 public final class BadInputException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final String field;
+  private final String optionName;
 
   public BadInputException(String optionName, String message) {
     super(message, null, false, false);
-    this.field = optionName;
+    this.optionName = optionName;
   }
 
   /** Returns the name of the invalid option or argument. */
-  public String field() {
-    return field;
+  public String optionName() {
+    return optionName;
   }
 
   @Override

@@ -2,7 +2,10 @@ package io.whence.cli.output;
 
 import java.util.Map;
 
-/** Thrown when a command that connects directly to Kafka cannot get metadata from any bootstrap broker. */
+/**
+ * Thrown when a command that connects directly to Kafka cannot get metadata from any bootstrap
+ * broker.
+ */
 public final class BrokerUnreachableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,10 @@ package io.whence.cli.output;
 
 import io.grpc.StatusRuntimeException;
 
-/** Thrown when an entire RPC fails, as opposed to individual partitions in its response. Includes the address of the server. */
+/**
+ * Thrown when an entire RPC fails, as opposed to individual partitions in its response. Includes
+ * the address of the server.
+ */
 public final class CallFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -62,7 +62,10 @@ public final class Cells {
 
   /** Returns the cell that lists the notes on a lookup result, separated by commas. */
   public static Cell notes(
-      RecordInfo record, boolean olderRecordsDeleted, boolean hasFutureTimestamp, String... additionalNotes) {
+      RecordInfo record,
+      boolean olderRecordsDeleted,
+      boolean hasFutureTimestamp,
+      String... additionalNotes) {
     List<String> notes = new ArrayList<>();
     if (olderRecordsDeleted) {
       notes.add("older records deleted");

@@ -40,7 +40,9 @@ public final class DisplayText {
     return truncated.append('…').toString();
   }
 
-  /** Wraps text at spaces with a hanging indent. A word is split only if it is longer than a line. */
+  /**
+   * Wraps text at spaces with a hanging indent. A word is split only if it is longer than a line.
+   */
   static List<String> wrap(String text, int columns) {
     List<String> lines = new ArrayList<>();
     String indent = " ".repeat(Math.min(8, text.length() - text.stripLeading().length() + 2));

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * of request fields.
  */
 record ErrorAdvice(CommandSpec command) {
-  private static final Pattern POSITION =
+  private static final Pattern POSITION_ADVICE =
       Pattern.compile(
           "; (to start at the log start|for Kafka's special value), use (?:the position )?(earliest|latest|max_timestamp)");
 
@@ -35,7 +35,8 @@ record ErrorAdvice(CommandSpec command) {
   }
 
   /**
-   * If the text suggests running another command, returns a reminder to run that command with the same connection options as the current command.
+   * If the text suggests running another command, returns a reminder to run that command with the
+   * same connection options as the current command.
    */
   Optional<String> connectionOptionsReminder(String text) {
     List<String> options =
@@ -58,7 +59,7 @@ record ErrorAdvice(CommandSpec command) {
   }
 
   private String rewritePositionAdvice(String message) {
-    Matcher advice = POSITION.matcher(message);
+    Matcher advice = POSITION_ADVICE.matcher(message);
     if (!advice.find()) {
       return message;
     }
@@ -67,12 +68,12 @@ record ErrorAdvice(CommandSpec command) {
         Stream.of("--" + position, "--to-" + position)
             .filter(option -> command.findOption(option) != null)
             .findFirst()
-            .or(() -> windowEnd(position))
+            .or(() -> windowOptionFor(position))
             .map(option -> "; $1, use " + option)
             .orElse(""));
   }
 
-  private Optional<String> windowEnd(String position) {
+  private Optional<String> windowOptionFor(String position) {
     return command.findOption("--from") == null || position.equals("max-timestamp")
         ? Optional.empty()
         : Optional.of((position.equals("earliest") ? "--from " : "--to ") + position);

@@ -18,14 +18,14 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * Notifies the user when a topic's times are event times (read from the key, value or a header)
  * rather than record timestamps. The note is printed once per topic, before the results. This class
- * observes every response that the client receives, so individual commands do not need to print the note themselves.
- * Thread-safe.
+ * observes every response that the client receives, so individual commands do not need to print the
+ * note themselves. Thread-safe.
  */
 public final class EventTimeNotes {
   private static final int MAX_LISTED_TOPICS = 5;
 
   private final CommandSpec command;
-  private final Set<String> announced = new HashSet<>();
+  private final Set<String> reportedTopics = new HashSet<>();
 
   public EventTimeNotes(CommandSpec command) {
     this.command = command;
@@ -34,11 +34,13 @@ public final class EventTimeNotes {
   /** Prints a note for the response's event-time topics that have not been reported yet. */
   public synchronized void observe(Object response) {
     Map<String, TreeSet<String>> topicsByEventTimeField = new TreeMap<>();
-    eventTimes(response)
+    eventTimeFields(response)
         .forEach(
             (topic, eventTimeField) -> {
-              if (!eventTimeField.isEmpty() && announced.add(topic)) {
-                topicsByEventTimeField.computeIfAbsent(eventTimeField, key -> new TreeSet<>()).add(topic);
+              if (!eventTimeField.isEmpty() && reportedTopics.add(topic)) {
+                topicsByEventTimeField
+                    .computeIfAbsent(eventTimeField, key -> new TreeSet<>())
+                    .add(topic);
               }
             });
     topicsByEventTimeField.forEach(
@@ -72,8 +74,10 @@ public final class EventTimeNotes {
             () -> OutputOptions.defaults(command).warn(note));
   }
 
-  /** Returns a map from each topic in the response to the record field that contains its event time. */
-  private static Map<String, String> eventTimes(Object response) {
+  /**
+   * Returns a map from each topic in the response to the record field that contains its event time.
+   */
+  private static Map<String, String> eventTimeFields(Object response) {
     if (response instanceof ResolveTimestampResponse timestamps) {
       return timestamps.getEventTimesMap();
     } else if (response instanceof ResolveWindowResponse windows) {

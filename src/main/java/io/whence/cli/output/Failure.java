@@ -25,7 +25,8 @@ import picocli.CommandLine.Model.CommandSpec;
  * The failure of a whole command, printed as text or as one JSON document. Immutable.
  *
  * @param status the gRPC status name; empty if no call was made
- * @param reason the reason code from the server's ErrorInfo, such as {@code UNKNOWN_TOPIC}; empty if the server sent none
+ * @param reason the reason code from the server's ErrorInfo, such as {@code UNKNOWN_TOPIC}; empty
+ *     if the server sent none
  * @param metadata the metadata of the server's ErrorInfo
  * @param hint a suggestion for fixing the problem; empty if there is none
  */
@@ -42,7 +43,8 @@ public record Failure(
   }
 
   static Failure of(BadInputException e) {
-    return new Failure(ExitCode.REJECTED, "", "", e.getMessage(), Map.of("field", e.field()), "");
+    return new Failure(
+        ExitCode.REJECTED, "", "", e.getMessage(), Map.of("field", e.optionName()), "");
   }
 
   /** Describes a command line that the parser rejected. */
@@ -96,7 +98,7 @@ public record Failure(
    * rejected.
    */
   public static Failure of(OutcomeUnknownException e) {
-    Failure lastAttempt = of(e.last());
+    Failure lastAttempt = of(e.lastFailure());
     return new Failure(
         ExitCode.SERVER_FAILED,
         lastAttempt.status(),
@@ -106,7 +108,10 @@ public record Failure(
         "Last attempt: " + DisplayText.printable(lastAttempt.message()));
   }
 
-  /** Prints the failure to the command's standard error. Protobuf field names in the server's message are replaced with the corresponding command-line options. */
+  /**
+   * Prints the failure to the command's standard error. Protobuf field names in the server's
+   * message are replaced with the corresponding command-line options.
+   */
   public void print(CommandSpec command) {
     PrintWriter err = command.commandLine().getErr();
     ServerMessages messages = new ServerMessages(command);

@@ -12,7 +12,9 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Handles the exceptions of CLI commands. A failure is normally printed as text on standard error. With {@code --format json}, it is printed as a single JSON document on standard output. Immutable.
+ * Handles the exceptions of CLI commands. A failure is normally printed as text on standard error.
+ * With {@code --format json}, it is printed as a single JSON document on standard output.
+ * Immutable.
  */
 public final class FailureHandler
     implements IExecutionExceptionHandler, IParameterExceptionHandler {

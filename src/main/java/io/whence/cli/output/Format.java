@@ -10,7 +10,10 @@ public enum Format {
   jsonl,
   raw;
 
-  /** Returns whether the format prints formatted dates and times. The {@code --zone} option affects the output of these formats only. */
+  /**
+   * Returns whether the format prints formatted dates and times. The {@code --zone} option affects
+   * the output of these formats only.
+   */
   public boolean showsTimes() {
     return this == table || this == csv;
   }

@@ -16,14 +16,18 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
  * Lays out {@code --help}: an example first, then the command's own options, then the shared
- * options grouped by purpose. To declare an example, a command sets its picocli footer heading to "Example" and puts the example in the first footer line.
+ * options grouped by purpose. To declare an example, a command sets its picocli footer heading to
+ * "Example" and puts the example in the first footer line.
  */
 public final class HelpLayout {
   public static final String EXAMPLE = "%nExample:%n";
 
   private static final String COMMAND_OPTIONS_HEADING = "Options";
 
-  /** The headings for shared options, in display order. Each heading is paired with a regular expression that matches the names of its options. */
+  /**
+   * The headings for shared options, in display order. Each heading is paired with a regular
+   * expression that matches the names of its options.
+   */
   private static final List<Map.Entry<String, String>> OPTION_GROUPS =
       List.of(
           Map.entry(

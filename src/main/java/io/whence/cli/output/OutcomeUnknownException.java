@@ -4,23 +4,24 @@ package io.whence.cli.output;
 public final class OutcomeUnknownException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final CallFailedException last;
+  private final CallFailedException lastFailure;
   private final String advice;
 
   /**
    * Creates the exception.
    *
    * @param lastFailure the failure of the last attempt
-   * @param advice a message that describes what may have been written and how the user can verify it
+   * @param advice a message that describes what may have been written and how the user can verify
+   *     it
    */
   public OutcomeUnknownException(CallFailedException lastFailure, String advice) {
     super(lastFailure);
-    this.last = lastFailure;
+    this.lastFailure = lastFailure;
     this.advice = advice;
   }
 
-  CallFailedException last() {
-    return last;
+  CallFailedException lastFailure() {
+    return lastFailure;
   }
 
   public String advice() {

@@ -20,17 +20,20 @@ import picocli.CommandLine.Spec;
  */
 public final class OutputOptions {
   private Format format = Format.table;
-  private volatile boolean eventTime;
+  private volatile boolean usesEventTime;
 
   @Option(
       names = "--no-color",
       description = "Disable colored output. Setting NO_COLOR has the same effect.")
-  private boolean noColour;
+  private boolean noColor;
 
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
 
-  /** Returns an instance with default settings, for a command that defines its own {@code --format} option instead of using this mixin. */
+  /**
+   * Returns an instance with default settings, for a command that defines its own {@code --format}
+   * option instead of using this mixin.
+   */
   public static OutputOptions defaults(CommandSpec command) {
     OutputOptions options = new OutputOptions();
     options.command = command;
@@ -75,7 +78,10 @@ public final class OutputOptions {
     return format == Format.table;
   }
 
-  /** Returns the terminal's width. For output to a pipe or file, the width is unlimited unless the COLUMNS environment variable is set. */
+  /**
+   * Returns the terminal's width. For output to a pipe or file, the width is unlimited unless the
+   * COLUMNS environment variable is set.
+   */
   public int columns() {
     String columns = System.getProperty("whence.columns", "");
     return columns.matches("[1-9]\\d{0,4}")
@@ -84,14 +90,15 @@ public final class OutputOptions {
   }
 
   void useEventTime() {
-    eventTime = true;
+    usesEventTime = true;
   }
 
   /**
-   * Returns the column heading for times: "event time" if any response contained times read from the record's key, value or a header, and otherwise "record time".
+   * Returns the column heading for times: "event time" if any response contained times read from
+   * the record's key, value or a header, and otherwise "record time".
    */
   public String timeColumnHeading() {
-    return eventTime ? "event time" : "record time";
+    return usesEventTime ? "event time" : "record time";
   }
 
   /** Returns whether to print one JSON document. */
@@ -110,18 +117,18 @@ public final class OutputOptions {
   }
 
   /** Returns whether standard output is a terminal. */
-  public boolean terminal() {
+  public boolean isTerminal() {
     return Boolean.getBoolean("whence.terminal");
   }
 
   /** Returns whether the output is a terminal and neither --no-color nor NO_COLOR is set. */
-  public boolean colour() {
-    return !noColour && terminal() && System.getenv("NO_COLOR") == null;
+  public boolean useColor() {
+    return !noColor && isTerminal() && System.getenv("NO_COLOR") == null;
   }
 
   /** Prints styled text, wrapped to the terminal's width. */
   public void line(String text, TextStyle style) {
-    DisplayText.wrap(text, columns()).forEach(line -> out().println(style.paint(line, colour())));
+    DisplayText.wrap(text, columns()).forEach(line -> out().println(style.paint(line, useColor())));
   }
 
   /** Prints a line without wrapping it. */
@@ -159,7 +166,8 @@ public final class OutputOptions {
   }
 
   /**
-   * Warns that retention may have deleted matching records. The warning is omitted for table and JSON output, which include this information in each result.
+   * Warns that retention may have deleted matching records. The warning is omitted for table and
+   * JSON output, which include this information in each result.
    */
   public void warnOfRetention(PartitionSet affectedPartitions) {
     if (!isTable() && !json() && !affectedPartitions.isEmpty()) {
@@ -179,7 +187,7 @@ public final class OutputOptions {
   }
 
   public void table(TextTable table) {
-    table.lines(colour(), columns()).forEach(out()::println);
+    table.lines(useColor(), columns()).forEach(out()::println);
   }
 
   /** Prints a JSON document that includes default values and omits unset optional fields. */

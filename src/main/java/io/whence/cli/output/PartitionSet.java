@@ -32,7 +32,9 @@ public final class PartitionSet {
   }
 
   /**
-   * Adds a partition of the named topic. If {@code partition} is empty, only the name is added and it is printed without partition numbers. In that case, the name may be a topic name or a group ID.
+   * Adds a partition of the named topic. If {@code partition} is empty, only the name is added and
+   * it is printed without partition numbers. In that case, the name may be a topic name or a group
+   * ID.
    */
   void add(String name, OptionalInt partition) {
     partition.ifPresent(topics.computeIfAbsent(name, key -> new TreeSet<>())::add);
@@ -57,7 +59,8 @@ public final class PartitionSet {
     for (int partition : sortedPartitions) {
       rangeStart = sortedPartitions.contains(partition - 1) ? rangeStart : partition;
       if (!sortedPartitions.contains(partition + 1)) {
-        text.add(rangeStart == partition ? String.valueOf(rangeStart) : rangeStart + "-" + partition);
+        text.add(
+            rangeStart == partition ? String.valueOf(rangeStart) : rangeStart + "-" + partition);
       }
     }
     return text.toString();

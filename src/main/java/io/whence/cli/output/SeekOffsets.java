@@ -9,12 +9,16 @@ import io.whence.v1.WindowQueryResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the offsets found by timestamp lookups, and prints them in the format of kafka-get-offsets ({@code --format kafka}) or as Spark source options ({@code --format spark}). A partition is unmatched if none of its records satisfies the lookup. Not thread-safe. */
+/**
+ * Collects the offsets found by timestamp lookups, and prints them in the format of
+ * kafka-get-offsets ({@code --format kafka}) or as Spark source options ({@code --format spark}). A
+ * partition is unmatched if none of its records satisfies the lookup. Not thread-safe.
+ */
 public final class SeekOffsets {
-  private final List<String> kafka = new ArrayList<>();
-  private final JsonObject spark = new JsonObject();
-  private final PartitionSet unmatched = new PartitionSet();
-  private boolean includesOtherRecords;
+  private final List<String> kafkaLines = new ArrayList<>();
+  private final JsonObject sparkOptions = new JsonObject();
+  private final PartitionSet unmatchedPartitions = new PartitionSet();
+  private boolean includesRecordsOutsideWindow;
 
   /**
    * Adds start offsets. For a partition without a match, uses the log start offset if the requested
@@ -43,12 +47,12 @@ public final class SeekOffsets {
           answer.getPartition(),
           answer.getOutcome(),
           answer.hasRange() ? answer.getRange().getStartOffset() : logEnd);
-      put(
+      putSparkOffset(
           "endingOffsets",
           result.getTopic(),
           answer.getPartition(),
           answer.hasRange() ? answer.getRange().getEndOffset() : logEnd);
-      includesOtherRecords |= answer.getOutsideCount() > 0;
+      includesRecordsOutsideWindow |= answer.getOutsideCount() > 0;
     }
   }
 
@@ -59,38 +63,41 @@ public final class SeekOffsets {
    */
   public void print(OutputOptions output, Tally tally) {
     if (output.format() == Format.kafka) {
-      kafka.forEach(output.out()::println);
+      kafkaLines.forEach(output.out()::println);
     } else if (tally.hasFailures()) {
       output.warn("no offsets were printed, because Spark needs every partition and some failed");
       return;
     } else {
-      output.out().println(spark);
+      output.out().println(sparkOptions);
     }
-    if (!unmatched.isEmpty()) {
+    if (!unmatchedPartitions.isEmpty()) {
       output.warn(
           "no matching record in "
-              + unmatched
-              + (output.format() == Format.kafka ? "; omitted" : "; using the log start or end offset"));
+              + unmatchedPartitions
+              + (output.format() == Format.kafka
+                  ? "; omitted"
+                  : "; using the log start or end offset"));
     }
-    if (includesOtherRecords) {
+    if (includesRecordsOutsideWindow) {
       output.warn("the ranges include records from outside the window; filter them by timestamp");
     }
   }
 
   private void addStartOffset(String topic, int partition, Outcome outcome, long offset) {
-    put("startingOffsets", topic, partition, offset);
+    putSparkOffset("startingOffsets", topic, partition, offset);
     if (outcome == Outcome.OUTCOME_FOUND) {
-      kafka.add(DisplayText.printable(topic) + ":" + partition + ":" + offset);
+      kafkaLines.add(DisplayText.printable(topic) + ":" + partition + ":" + offset);
     } else if (outcome != Outcome.OUTCOME_FAILED) {
-      unmatched.add(topic, partition);
+      unmatchedPartitions.add(topic, partition);
     }
   }
 
-  private void put(String option, String topic, int partition, long offset) {
-    child(child(spark, option), topic).addProperty(String.valueOf(partition), offset);
+  private void putSparkOffset(String option, String topic, int partition, long offset) {
+    getOrCreateChild(getOrCreateChild(sparkOptions, option), topic)
+        .addProperty(String.valueOf(partition), offset);
   }
 
-  private static JsonObject child(JsonObject parent, String name) {
+  private static JsonObject getOrCreateChild(JsonObject parent, String name) {
     return parent.asMap().computeIfAbsent(name, key -> new JsonObject()).getAsJsonObject();
   }
 }

@@ -13,11 +13,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Rewrites server error messages for command-line users. Protobuf field names are replaced with the options of the running command, and ISO 8601 durations such as {@code PT30S} are shortened to {@code 30s}. The rewriting relies on field names and error metadata, not on the wording of a message.
+ * Rewrites server error messages for command-line users. Protobuf field names are replaced with the
+ * options of the running command, and ISO 8601 durations such as {@code PT30S} are shortened to
+ * {@code 30s}. The rewriting relies on field names and error metadata, not on the wording of a
+ * message.
  */
 record ServerMessages(CommandSpec command) {
   /**
-   * Maps a proto field to the options or positional arguments that set it. A field needs no entry if its option is simply {@code --field-name}.
+   * Maps a proto field to the options or positional arguments that set it. A field needs no entry
+   * if its option is simply {@code --field-name}.
    */
   private static final Map<String, List<String>> ALIASES =
       Map.ofEntries(

@@ -4,33 +4,41 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Collects and prints warnings about query results that may be stale. There are two causes, with one warning each: Kafka may have compacted a partition since the server last compared its index with the leader, or the server's cached list of a topic's partitions may be outdated. Not thread-safe.
+ * Collects and prints warnings about query results that may be stale. There are two causes, with
+ * one warning each: Kafka may have compacted a partition since the server last compared its index
+ * with the leader, or the server's cached list of a topic's partitions may be outdated. Not
+ * thread-safe.
  */
 public final class StalenessNotes {
   /**
    * The age above which a topic's cached partition list counts as outdated. The server normally
    * refreshes the metadata of queried topics more often than this.
    */
-  public static final long MAX_LIST_AGE_MS = 3_000;
+  public static final long MAX_PARTITION_LIST_AGE_MS = 3_000;
 
-  private final PartitionSet compacted = new PartitionSet();
-  private final Set<String> outdatedLists = new TreeSet<>();
-  private long compactionAgeMs;
-  private long listAgeMs;
+  private final PartitionSet compactedPartitions = new PartitionSet();
+  private final Set<String> topicsWithOutdatedPartitionList = new TreeSet<>();
+  private long compactionCheckAgeMs;
+  private long partitionListAgeMs;
 
-  /** Records a warning for a compacted partition whose index was last compared with the leader {@code checkAgeMs} milliseconds ago. */
-  public void addCompacted(String topic, int partition, long checkAgeMs) {
-    compacted.add(topic, partition);
-    compactionAgeMs = Math.max(compactionAgeMs, checkAgeMs);
+  /**
+   * Records a warning for a compacted partition whose index was last compared with the leader
+   * {@code checkAgeMs} milliseconds ago.
+   */
+  public void addCompactedPartition(String topic, int partition, long checkAgeMs) {
+    compactedPartitions.add(topic, partition);
+    compactionCheckAgeMs = Math.max(compactionCheckAgeMs, checkAgeMs);
   }
 
   /**
-   * Records a warning if a query for a whole topic used an outdated partition list. The duration of the request, {@code requestDurationMs}, is subtracted from the age of the list before comparing it with {@link #MAX_LIST_AGE_MS}.
+   * Records a warning if a query for a whole topic used an outdated partition list. The duration of
+   * the request, {@code requestDurationMs}, is subtracted from the age of the list before comparing
+   * it with {@link #MAX_PARTITION_LIST_AGE_MS}.
    */
-  public void addPartitionList(String topic, long ageMs, long requestDurationMs) {
-    if (ageMs - requestDurationMs > MAX_LIST_AGE_MS) {
-      outdatedLists.add(topic);
-      listAgeMs = Math.max(listAgeMs, ageMs);
+  public void checkPartitionListAge(String topic, long ageMs, long requestDurationMs) {
+    if (ageMs - requestDurationMs > MAX_PARTITION_LIST_AGE_MS) {
+      topicsWithOutdatedPartitionList.add(topic);
+      partitionListAgeMs = Math.max(partitionListAgeMs, ageMs);
     }
   }
 
@@ -42,20 +50,22 @@ public final class StalenessNotes {
     if (output.json()) {
       return;
     }
-    if (!compacted.isEmpty()) {
+    if (!compactedPartitions.isEmpty()) {
       output.warn(
           "results may include records that compaction has removed from "
-              + compacted
-              + (compactionAgeMs == Long.MAX_VALUE
+              + compactedPartitions
+              + (compactionCheckAgeMs == Long.MAX_VALUE
                   ? "; not checked since the server started"
                   : "; last checked up to "
-                      + TimeDisplay.formatDuration(compactionAgeMs)
+                      + TimeDisplay.formatDuration(compactionCheckAgeMs)
                       + " ago"));
     }
-    if (!outdatedLists.isEmpty()) {
+    if (!topicsWithOutdatedPartitionList.isEmpty()) {
       output.warn(
           "partitions added to %s in the last %s may be missing from the results, because the partition list has not been refreshed from Kafka"
-              .formatted(String.join(", ", outdatedLists), TimeDisplay.formatDuration(listAgeMs)));
+              .formatted(
+                  String.join(", ", topicsWithOutdatedPartitionList),
+                  TimeDisplay.formatDuration(partitionListAgeMs)));
     }
   }
 }

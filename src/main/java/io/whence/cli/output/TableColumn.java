@@ -20,7 +20,7 @@ record TableColumn(
       Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)T([\\d:.]{12})(Z|[+-]\\d\\d:\\d\\d)");
 
   static TableColumn of(TextTable.Column column, List<Cell> cells) {
-    return of("", column.header(), column.right(), cells);
+    return of("", column.header(), column.rightAligned(), cells);
   }
 
   private static TableColumn of(String upper, String lower, boolean right, List<Cell> cells) {
@@ -66,7 +66,11 @@ record TableColumn(
       }
     }
     return datesWithUtcOffset.size() == 1
-        ? of(header().replaceFirst(" \\(.*", ""), datesWithUtcOffset.iterator().next(), rightAligned, timesOfDay)
+        ? of(
+            header().replaceFirst(" \\(.*", ""),
+            datesWithUtcOffset.iterator().next(),
+            rightAligned,
+            timesOfDay)
         : this;
   }
 }

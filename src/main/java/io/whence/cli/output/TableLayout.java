@@ -12,12 +12,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fits a text table into a maximum width without dropping or truncating any value. While the table is too wide, the layout wraps the column headers, shortens timestamps, moves repeated notes to footnotes, and prints the first column as a heading above each row. As a last resort, it moves the rightmost columns to labelled lines below each row. Notes are the cells of a free-text column, such as "reason". An instance can be used only once and is not thread-safe.
+ * Fits a text table into a maximum width without dropping or truncating any value. While the table
+ * is too wide, the layout wraps the column headers, shortens timestamps, moves repeated notes to
+ * footnotes, and prints the first column as a heading above each row. As a last resort, it moves
+ * the rightmost columns to labelled lines below each row. Notes are the cells of a free-text
+ * column, such as "reason". An instance can be used only once and is not thread-safe.
  */
 final class TableLayout {
   private static final String INDENT = "  ";
   private static final Cell EMPTY = Cell.of("");
-  private static final Set<String> TEXT_HEADERS = Set.of("notes", "reason", "effect");
+  private static final Set<String> NOTES_COLUMN_HEADERS = Set.of("notes", "reason", "effect");
 
   private final List<TableColumn> inlineColumns;
   private final List<TableColumn> columnsBelowRow = new ArrayList<>();
@@ -26,7 +30,7 @@ final class TableLayout {
   private final int width;
   private final boolean colour;
   private @Nullable TableColumn headings;
-  private int gutter = 2;
+  private int columnSpacing = 2;
 
   TableLayout(List<TableColumn> columns, int width, boolean colour) {
     this.inlineColumns = new ArrayList<>(columns);
@@ -61,13 +65,13 @@ final class TableLayout {
       inlineColumns.replaceAll(TableColumn::withShortTimes);
     }
     if (usedWidth() > width
-        && TEXT_HEADERS.contains(inlineColumns.get(inlineColumns.size() - 1).header())) {
+        && NOTES_COLUMN_HEADERS.contains(inlineColumns.get(inlineColumns.size() - 1).header())) {
       TableColumn notesColumn = inlineColumns.remove(inlineColumns.size() - 1);
       SimilarNotes notes = SimilarNotes.of(notesColumn.cells());
       inlineColumns.add(notesColumn.withCells(notes.cells()));
       footnotes.addAll(notes.footnotes());
     }
-    gutter = 1;
+    columnSpacing = 1;
     if (usedWidth() > width
         && !moveLongNamesToHeadings()
         && isSuitableForHeadings(inlineColumns.get(0))
@@ -77,19 +81,20 @@ final class TableLayout {
     while (usedWidth() > width) {
       columnsBelowRow.add(0, inlineColumns.remove(inlineColumns.size() - 1));
     }
-    gutter = usedWidth() + inlineColumns.size() - 1 <= width ? 2 : 1;
+    columnSpacing = usedWidth() + inlineColumns.size() - 1 <= width ? 2 : 1;
   }
 
   /**
-   * If only some of the first column's values are too wide, moves each of those values to a heading above its row. Returns whether any value was moved.
+   * If only some of the first column's values are too wide, moves each of those values to a heading
+   * above its row. Returns whether any value was moved.
    */
   private boolean moveLongNamesToHeadings() {
     TableColumn first = inlineColumns.get(0);
     TableColumn last = inlineColumns.get(inlineColumns.size() - 1);
     // Ignore the width of the notes, which are infrequent and can move below their rows.
     int notesWidth =
-        inlineColumns.size() > 1 && TEXT_HEADERS.contains(last.header())
-            ? last.width() + gutter
+        inlineColumns.size() > 1 && NOTES_COLUMN_HEADERS.contains(last.header())
+            ? last.width() + columnSpacing
             : 0;
     int availableWidth = width - (usedWidth() - first.width() - notesWidth);
     Predicate<Cell> fits = cell -> DisplayText.width(cell.text()) <= availableWidth;
@@ -119,9 +124,9 @@ final class TableLayout {
     TableColumn first = inlineColumns.get(0);
     TableColumn last = inlineColumns.get(inlineColumns.size() - 1);
     long noteCount = last.cells().stream().filter(cell -> !cell.text().isEmpty()).count();
-    return TEXT_HEADERS.contains(last.header())
-        && usedWidth() - last.width() - gutter <= width
-        && (usedWidth() - first.width() - gutter > width
+    return NOTES_COLUMN_HEADERS.contains(last.header())
+        && usedWidth() - last.width() - columnSpacing <= width
+        && (usedWidth() - first.width() - columnSpacing > width
             || noteCount <= first.cells().stream().distinct().count());
   }
 
@@ -133,8 +138,8 @@ final class TableLayout {
 
   private int usedWidth() {
     return INDENT.length()
-        - gutter
-        + inlineColumns.stream().mapToInt(column -> column.width() + gutter).sum();
+        - columnSpacing
+        + inlineColumns.stream().mapToInt(column -> column.width() + columnSpacing).sum();
   }
 
   private void addRow(int row) {
@@ -159,7 +164,7 @@ final class TableLayout {
    * that consecutive rows share is printed only below the last of them.
    */
   private static Optional<String> label(TableColumn column, int row) {
-    if (!TEXT_HEADERS.contains(column.header())) {
+    if (!NOTES_COLUMN_HEADERS.contains(column.header())) {
       return Optional.of(column.header() + ": ");
     }
     List<Cell> cells = column.cells();
@@ -178,7 +183,7 @@ final class TableLayout {
   }
 
   private void addAligned(Function<TableColumn, Cell> cells) {
-    StringJoiner line = new StringJoiner(" ".repeat(gutter), INDENT, "");
+    StringJoiner line = new StringJoiner(" ".repeat(columnSpacing), INDENT, "");
     for (TableColumn column : inlineColumns) {
       Cell cell = cells.apply(column);
       String padding = " ".repeat(column.width() - DisplayText.width(cell.text()));

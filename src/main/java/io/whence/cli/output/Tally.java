@@ -10,28 +10,31 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Counts the results of a CLI command, collects its failures, and derives the command's exit code from both. Not thread-safe. */
+/**
+ * Counts the results of a CLI command, collects its failures, and derives the command's exit code
+ * from both. Not thread-safe.
+ */
 public final class Tally {
   private static final int MAX_SIMILAR_LINES = 3;
 
   private int resultCount;
-  private int found;
+  private int matchCount;
   private final List<FailedResult> failures = new ArrayList<>();
 
   public void add(Outcome outcome) {
     resultCount++;
     if (outcome == Outcome.OUTCOME_FOUND) {
-      found++;
+      matchCount++;
     }
   }
 
   /** Records a failure of a whole topic, group or query. {@code subject} is its name. */
-  public void failed(String subject, PartitionError error) {
+  public void addFailure(String subject, PartitionError error) {
     failures.add(new FailedResult(subject, OptionalInt.empty(), error));
   }
 
   /** Records the failure of a partition. */
-  public void failed(String topic, int partition, PartitionError error) {
+  public void addFailure(String topic, int partition, PartitionError error) {
     failures.add(new FailedResult(topic, OptionalInt.of(partition), error));
   }
 
@@ -41,8 +44,8 @@ public final class Tally {
   }
 
   /** Returns the number of results for which a matching record was found. */
-  public int found() {
-    return found;
+  public int matchCount() {
+    return matchCount;
   }
 
   /** Prints the failures to standard error. */
@@ -56,7 +59,10 @@ public final class Tally {
     return !failures.isEmpty();
   }
 
-  /** Prints the failures below the table if the output is a table, and to standard error for other formats. Prints nothing for JSON output, which already includes the failures. */
+  /**
+   * Prints the failures below the table if the output is a table, and to standard error for other
+   * formats. Prints nothing for JSON output, which already includes the failures.
+   */
   public void printFailures(OutputOptions output) {
     if (output.isTable()) {
       lines(output).forEach(line -> output.line(line, TextStyle.RED));
@@ -70,7 +76,7 @@ public final class Tally {
     if (!failures.isEmpty()) {
       return ExitCode.SOME_FAILED;
     }
-    return found == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
+    return matchCount == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
   }
 
   /** Returns the exit code of a command for which an empty result is a success. */

@@ -10,7 +10,7 @@ import java.util.List;
 public final class TextTable {
 
   /** A column's header and alignment. */
-  public record Column(String header, boolean right) {}
+  public record Column(String header, boolean rightAligned) {}
 
   /** The text and style of a cell. Control characters in the text are escaped. */
   public record Cell(String text, TextStyle style) {
@@ -25,7 +25,7 @@ public final class TextTable {
 
   private final List<Column> columns;
   private final List<List<Cell>> rows = new ArrayList<>();
-  private List<Cell> sums = List.of();
+  private List<Cell> totals = List.of();
 
   public TextTable(Column... columns) {
     this.columns = List.of(columns);
@@ -45,15 +45,15 @@ public final class TextTable {
   }
 
   /** Sets the row of totals. */
-  public void sum(Object... cells) {
-    sums = cells(cells);
+  public void setTotals(Object... cells) {
+    totals = cells(cells);
   }
 
   /** Returns the lines of the table, at most {@code width} wide and without trailing spaces. */
   public List<String> lines(boolean colour, int width) {
     List<List<Cell>> all = new ArrayList<>(rows);
-    if (!sums.isEmpty()) {
-      all.add(sums);
+    if (!totals.isEmpty()) {
+      all.add(totals);
     }
     List<TableColumn> shown = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
@@ -63,7 +63,7 @@ public final class TextTable {
         shown.add(TableColumn.of(columns.get(i), cells));
       }
     }
-    return new TableLayout(shown, width, colour).lines(rows.size(), !sums.isEmpty());
+    return new TableLayout(shown, width, colour).lines(rows.size(), !totals.isEmpty());
   }
 
   private List<Cell> cells(Object[] cells) {

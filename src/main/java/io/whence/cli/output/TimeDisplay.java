@@ -17,17 +17,20 @@ public record TimeDisplay(ZoneId zone) {
       new DateTimeFormatterBuilder()
           .appendPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX")
           .toFormatter(Locale.ROOT);
-  private static final DateTimeFormatter CLOCK =
+  private static final DateTimeFormatter TIME_OF_DAY =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
 
   public static final TimeDisplay UTC = new TimeDisplay(ZoneOffset.UTC);
 
   /** Returns the time as RFC 3339 text with milliseconds. */
   public String text(long epochMs) {
-    return RFC_3339.format(at(epochMs));
+    return RFC_3339.format(toDateTime(epochMs));
   }
 
-  /** Formats a time range, showing an unbounded start as "earliest" and an unbounded end as "latest". */
+  /**
+   * Formats a time range, showing an unbounded start as "earliest" and an unbounded end as
+   * "latest".
+   */
   public String window(long fromMs, long toMs) {
     return (fromMs == 0 ? "earliest" : text(fromMs))
         + " to "
@@ -36,12 +39,12 @@ public record TimeDisplay(ZoneId zone) {
 
   /** Returns the time of day with milliseconds, without the date or UTC offset. */
   public String timeOfDay(long epochMs) {
-    return CLOCK.format(at(epochMs));
+    return TIME_OF_DAY.format(toDateTime(epochMs));
   }
 
   /** Returns the date and UTC offset, such as {@code 2024-03-09 +08:00}. */
   public String day(long epochMs) {
-    OffsetDateTime time = at(epochMs);
+    OffsetDateTime time = toDateTime(epochMs);
     return time.toLocalDate() + " " + time.getOffset();
   }
 
@@ -62,7 +65,9 @@ public record TimeDisplay(ZoneId zone) {
     return isUtc() ? "UTC" : zone.getId();
   }
 
-  /** Formats a duration with a leading sign. Durations below two minutes keep millisecond precision. */
+  /**
+   * Formats a duration with a leading sign. Durations below two minutes keep millisecond precision.
+   */
   public static String formatSignedDuration(long ms) {
     String sign = ms < 0 ? "-" : "+";
     long absoluteMs = ms == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(ms);
@@ -91,7 +96,7 @@ public record TimeDisplay(ZoneId zone) {
     return zone.normalized().equals(ZoneOffset.UTC);
   }
 
-  private OffsetDateTime at(long epochMs) {
+  private OffsetDateTime toDateTime(long epochMs) {
     return Instant.ofEpochMilli(epochMs).atZone(zone).toOffsetDateTime();
   }
 }

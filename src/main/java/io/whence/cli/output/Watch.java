@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * Repeats a query for {@code --watch}, until it is interrupted or has run {@code rounds} times.
- * Each repetition is a round. A failure in the first round ends the command. In later rounds, a temporary failure is only printed, and the query is repeated. Immutable.
+ * Each repetition is a round. A failure in the first round ends the command. In later rounds, a
+ * temporary failure is only printed, and the query is repeated. Immutable.
  */
 public record Watch(Duration interval, long rounds, Pause pause) {
   private static final String CLEAR = "\u001b[H\u001b[2J";
@@ -60,7 +61,7 @@ public record Watch(Duration interval, long rounds, Pause pause) {
       output.err().flush();
       return failure.exitCode();
     }
-    if (output.terminal()) {
+    if (output.isTerminal()) {
       output.out().print(CLEAR);
     }
     return result.print();

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Kafka client properties file that is passed with {@code --command-config}. Its contents are cached, because the file may be a pipe that can be read only once.
- * Thread-safe.
+ * The Kafka client properties file that is passed with {@code --command-config}. Its contents are
+ * cached, because the file may be a pipe that can be read only once. Thread-safe.
  */
 public final class ClientFile {
   static final String OPTION = "--command-config";

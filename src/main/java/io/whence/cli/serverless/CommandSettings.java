@@ -22,7 +22,8 @@ final class CommandSettings {
     for (String key : List.of("bootstrap.servers", "metadata.broker.list")) {
       Object servers = clientSettings.remove(key);
       if (servers != null && !bootstrap.overlaps(servers.toString())) {
-        warn.accept("ignoring " + key + "=" + servers + ", because --bootstrap-server is " + bootstrap);
+        warn.accept(
+            "ignoring " + key + "=" + servers + ", because --bootstrap-server is " + bootstrap);
       }
     }
     clientSettings.remove("isolation.level"); // The isolation level is set on each request instead.

@@ -22,10 +22,11 @@ import java.util.Optional;
 record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> settings) {
   private static final int CONNECT_TIMEOUT_MS = 500;
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
-  private static final int MAX_NAMED_BROKERS = 3;
+  private static final int MAX_BROKERS_IN_MESSAGE = 3;
 
   /**
-   * Probes the brokers and returns an exception that explains the connection failure. Returns empty if no problem is found, in which case the cluster may just be slow.
+   * Probes the brokers and returns an exception that explains the connection failure. Returns empty
+   * if no problem is found, in which case the cluster may just be slow.
    *
    * @param timedOut whether the Kafka client has already timed out, in which case a slow broker
    *     counts as unreachable
@@ -70,7 +71,7 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
     if (failures.isEmpty()) {
       return Optional.empty();
     }
-    int listedCount = Math.min(MAX_NAMED_BROKERS, failures.size());
+    int listedCount = Math.min(MAX_BROKERS_IN_MESSAGE, failures.size());
     return Optional.of(
         new BrokerUnreachableException(
             address

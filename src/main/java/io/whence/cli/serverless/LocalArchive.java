@@ -17,7 +17,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 
-/** Reads a broker's log directories directly, for a command that runs without a Whence server. The directories are scanned each time the source is opened, and nothing is cached on disk. */
+/**
+ * Reads a broker's log directories directly, for a command that runs without a Whence server. The
+ * directories are scanned each time the source is opened, and nothing is cached on disk.
+ */
 record LocalArchive(String name, List<Path> directories) implements LocalSource {
   @Override
   public OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads) {

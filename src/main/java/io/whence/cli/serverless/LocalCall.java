@@ -83,7 +83,9 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
   }
 
   /**
-   * Subscribes to the responses. A gRPC stub calls {@code request(n)} before it sends the request message, when no subscription exists yet, so this class stores that demand until the subscription starts.
+   * Subscribes to the responses. A gRPC stub calls {@code request(n)} before it sends the request
+   * message, when no subscription exists yet, so this class stores that demand until the
+   * subscription starts.
    */
   private final class DeferredDemand implements Flow.Subscriber<R> {
     private final Subscriptions.DeferredSubscription demand =

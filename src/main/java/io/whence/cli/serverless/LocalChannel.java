@@ -41,7 +41,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-process gRPC channel that passes the calls of blocking stubs directly to the service layer.
- * The underlying source (a Kafka cluster or log directories) is opened only for the topics requested so far. A call for any other topic may reopen the source, and therefore must not run concurrently with other calls.
+ * The underlying source (a Kafka cluster or log directories) is opened only for the topics
+ * requested so far. A call for any other topic may reopen the source, and therefore must not run
+ * concurrently with other calls.
  */
 public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_PARTITIONS = 100_000;
@@ -49,7 +51,8 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_CALLS = 100;
 
   /**
-   * The limits of the cache of offset reset plans. Its size is unlimited, because the reset command computes the plans for all consumer groups before it applies any of them.
+   * The limits of the cache of offset reset plans. Its size is unlimited, because the reset command
+   * computes the plans for all consumer groups before it applies any of them.
    */
   private static final PlanLimits PLAN_LIMITS =
       new PlanLimits(Duration.ofMinutes(10), Integer.MAX_VALUE, Long.MAX_VALUE);
@@ -97,7 +100,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
         new LocalKafka(
             source,
             BootstrapServers.parse(bootstrap),
-            Maps.filterKeys(clientSettings, key -> !RegistrySettings.isKey(key)),
+            Maps.filterKeys(clientSettings, key -> !RegistrySettings.isRegistryProperty(key)),
             timeout,
             warnings),
         clientSettings,
@@ -121,7 +124,8 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   }
 
   /**
-   * Enables record decoding with the schema registry at {@code url}. If {@code url} is empty, the registry configured in the client settings is used. Must be called before the first request.
+   * Enables record decoding with the schema registry at {@code url}. If {@code url} is empty, the
+   * registry configured in the client settings is used. Must be called before the first request.
    *
    * @return false if no schema registry is configured
    */
@@ -167,7 +171,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
     sources.openFor(request);
     // The timeout starts here, because scanning a large directory can take minutes.
     RequestContext context =
-        new RequestContext(caller, OptionalLong.empty(), signal).within(timeout);
+        new RequestContext(caller, OptionalLong.empty(), signal).withTimeout(timeout);
     if (operation instanceof Operation.Streaming<?, ?> stream) {
       return dispatcher.stream((Operation.Streaming<Q, R>) stream, request, context);
     }

@@ -74,7 +74,7 @@ final class LocalKafka implements LocalSource {
       throws InterruptedException {
     KafkaClassLoading.await();
     probeIfHeapIsSmall();
-    FirstListing listing = new FirstListing();
+    FirstTopicListing listing = new FirstTopicListing();
     try {
       KafkaSource opened = KafkaSource.open(name, options(topics, threads, listing));
       source = opened;
@@ -161,14 +161,15 @@ final class LocalKafka implements LocalSource {
   }
 
   /**
-   * Waits for the source's first attempt to list the topics. Unlike a Whence server, which keeps retrying, a CLI command fails if the first attempt fails.
+   * Waits for the source's first attempt to list the topics. Unlike a Whence server, which keeps
+   * retrying, a CLI command fails if the first attempt fails.
    */
-  private final class FirstListing implements KafkaEvents {
+  private final class FirstTopicListing implements KafkaEvents {
     private final CountDownLatch finished = new CountDownLatch(1);
     private volatile String problem = "no response from " + bootstrap;
 
     @Override
-    public void refreshed(String sourceName, boolean succeeded) {
+    public void topicRefreshFinished(String sourceName, boolean succeeded) {
       if (succeeded) {
         finished.countDown();
       }
@@ -188,14 +189,16 @@ final class LocalKafka implements LocalSource {
           throw failure.get();
         }
       }
-      boolean listingFinished = finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      boolean listingFinished =
+          finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
       if (!listingFinished || !opened.isReady()) {
         BrokerUnreachableException failure =
             new BrokerUnreachableException(
                 problem,
                 "Check --bootstrap-server. A TLS or SASL listener also needs --command-config FILE.");
         // Do not probe after an authentication error: another login could lock the account.
-        boolean causeUnknown = !listingFinished || problem.matches("(?s).*(timed out|does not support).*");
+        boolean causeUnknown =
+            !listingFinished || problem.matches("(?s).*(timed out|does not support).*");
         throw causeUnknown ? diagnose(true).orElse(failure) : failure;
       }
     }

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
  * reopened after it is closed.
  */
 interface LocalSource extends AutoCloseable {
-  /** Opens the source and blocks until it can serve the topics that match {@code topics}. If {@code withGroups} is true, consumer group offsets must be available as well. */
+  /**
+   * Opens the source and blocks until it can serve the topics that match {@code topics}. If {@code
+   * withGroups} is true, consumer group offsets must be available as well.
+   */
   OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads)
       throws InterruptedException;
 

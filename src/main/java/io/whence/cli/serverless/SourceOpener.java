@@ -38,7 +38,7 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
   private final Set<String> topics = new HashSet<>();
   private boolean allTopics;
   private @Nullable RecordDecoder decoder;
-  private volatile @Nullable OpenSources open;
+  private volatile @Nullable OpenSources openSources;
 
   SourceOpener(LocalSource source, LocalThreads threads) {
     this.source = source;
@@ -55,13 +55,13 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
 
   void openFor(Object request) {
     List<String> requestedTopics = topicsOf(request).toList();
-    if (open != null
+    if (openSources != null
         && (allTopics || (!requestedTopics.isEmpty() && topics.containsAll(requestedTopics)))) {
       return;
     }
     // If the source is already open, reopen it for all topics. Otherwise a command that requests
     // topics one at a time would reopen the source for each topic.
-    allTopics = open != null || requestedTopics.isEmpty();
+    allTopics = openSources != null || requestedTopics.isEmpty();
     close();
     topics.addAll(requestedTopics);
     String pattern =
@@ -69,7 +69,7 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
     try {
       OpenSources opened = source.open(Pattern.compile(pattern), allTopics, threads);
       String name = opened.catalog().all().get(0).name();
-      open =
+      openSources =
           decoder == null
               ? opened
               : new OpenSources(opened.catalog(), opened.groupOffsets(), Map.of(name, decoder));
@@ -104,12 +104,12 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
 
   @Override
   public OpenSources get() {
-    return Objects.requireNonNull(open);
+    return Objects.requireNonNull(openSources);
   }
 
   @Override
   public void close() {
-    open = null;
+    openSources = null;
     source.close();
   }
 }

@@ -21,7 +21,8 @@ public final class BytesWriter {
   private int size;
 
   /**
-   * Creates a writer. If {@code capacity} equals the number of bytes that are eventually written, {@link #toBytes} does not need to copy the bytes.
+   * Creates a writer. If {@code capacity} equals the number of bytes that are eventually written,
+   * {@link #toBytes} does not need to copy the bytes.
    */
   public BytesWriter(int capacity) {
     bytes = new byte[capacity];

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A change note is the audit data that Whence stores in a header of an offset commit record. Kafka preserves the header
- * but ignores it. The data identifies the client that committed (the writer) and points to the record of the previous change, so that the history of a committed offset can be read backwards. Immutable.
+ * A change note is the audit data that Whence stores in a header of an offset commit record. Kafka
+ * preserves the header but ignores it. The data identifies the client that committed (the writer)
+ * and points to the record of the previous change, so that the history of a committed offset can be
+ * read backwards. Immutable.
  *
  * <pre>
  *   int8 version 1, int8 cause, int8 renewal flag, int64 previous offset, int64 previous position,
@@ -15,17 +17,20 @@ import java.util.Optional;
  * </pre>
  *
  * @param cause how the offset was changed
- * @param renewal whether the commit repeated the same offset and only refreshed the commit time. If so, {@code previousPosition} points to the record that originally set the offset.
- * @param before the previously committed offset; negative if there is none
- * @param previousPosition the log offset, within the offsets topic, of the previous change's record; negative if there is none
- * @param highestWriterEpoch the highest writer epoch (a fencing token supplied by the client) so far; negative if there is none
+ * @param renewal whether the commit repeated the same offset and only refreshed the commit time. If
+ *     so, {@code previousPosition} points to the record that originally set the offset.
+ * @param previousOffset the previously committed offset; negative if there is none
+ * @param previousPosition the log offset, within the offsets topic, of the previous change's
+ *     record; negative if there is none
+ * @param highestWriterEpoch the highest writer epoch (a fencing token supplied by the client) so
+ *     far; negative if there is none
  * @param writer the identity of the client that committed
  * @param requestId the ID of the commit request; empty if it had none
  */
 public record ChangeNote(
     ChangeCause cause,
     boolean renewal,
-    long before,
+    long previousOffset,
     long previousPosition,
     long highestWriterEpoch,
     String writer,
@@ -42,7 +47,7 @@ public record ChangeNote(
             .writeByte(VERSION)
             .writeByte(cause.ordinal())
             .writeByte(renewal ? 1 : 0)
-            .writeLong(before)
+            .writeLong(previousOffset)
             .writeLong(previousPosition)
             .writeLong(highestWriterEpoch)
             .writeCompactString(writer)
@@ -51,7 +56,10 @@ public record ChangeNote(
     return new SourceRecord.Header(HEADER, value);
   }
 
-  /** Parses the change note from a record's headers. Returns empty if the header is missing, as in records written by Kafka. */
+  /**
+   * Parses the change note from a record's headers. Returns empty if the header is missing, as in
+   * records written by Kafka.
+   */
   public static Optional<ChangeNote> find(List<SourceRecord.Header> headers) {
     for (SourceRecord.Header header : headers) {
       byte[] value = header.value();
@@ -67,7 +75,8 @@ public record ChangeNote(
     byte version = in.readByte();
     byte cause = in.readByte();
     if (version != VERSION || cause < 0 || cause >= CAUSES.length) {
-      throw in.malformed("version 1 and a known change cause", "version " + version + " and cause " + cause);
+      throw in.malformed(
+          "version 1 and a known change cause", "version " + version + " and cause " + cause);
     }
     return new ChangeNote(
         CAUSES[cause],

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Serializes and deserializes offset commit requests, results and their fields. The binary format is used to store commit results and offset reset plans, and to forward commits between Whence nodes.
+ * Serializes and deserializes offset commit requests, results and their fields. The binary format
+ * is used to store commit results and offset reset plans, and to forward commits between Whence
+ * nodes.
  */
 public final class CommitCodec {
   private static final CommitOutcome[] OUTCOMES = CommitOutcome.values();
@@ -24,7 +26,9 @@ public final class CommitCodec {
   private CommitCodec() {}
 
   public static void writeResult(CommitResult result, BytesWriter out) {
-    out.writeByte(result.outcome().ordinal()).writeLong(result.before()).writeLong(result.now());
+    out.writeByte(result.outcome().ordinal())
+        .writeLong(result.previousOffset())
+        .writeLong(result.currentOffset());
     result.failure().ifPresent(failure -> writeFailure(failure, out));
   }
 
@@ -87,11 +91,11 @@ public final class CommitCodec {
 
   public static void writeOffset(CommittedOffset offset, BytesWriter out) {
     out.writeLong(offset.nextOffset())
-        .writeInt(offset.epoch())
+        .writeInt(offset.storedLeaderEpoch())
         .writeCompactString(offset.metadata())
         .writeLong(offset.commitTimeMs())
         .writeLong(offset.expiryMs())
-        .writeNullable(offset.id(), CommitCodec::writeTopicId)
+        .writeNullable(offset.storedTopicId(), CommitCodec::writeTopicId)
         .writeLong(offset.highestWriterEpoch())
         .writeLong(offset.changePosition());
   }

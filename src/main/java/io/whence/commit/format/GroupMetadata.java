@@ -4,7 +4,8 @@ import io.whence.commit.GroupKind;
 import io.whence.commit.GroupState;
 
 /**
- * Parses the value of a classic consumer group's metadata record in the offsets topic, keeping only the fields that determine when the group's offsets expire. Versions 0 to 4 have this layout:
+ * Parses the value of a classic consumer group's metadata record in the offsets topic, keeping only
+ * the fields that determine when the group's offsets expire. Versions 0 to 4 have this layout:
  *
  * <pre>
  *   int16 version, STRING protocol type, int32 generation, nullable STRING protocol,
@@ -15,7 +16,7 @@ import io.whence.commit.GroupState;
  * Version 4 uses Kafka's compact encoding for strings and arrays.
  */
 final class GroupMetadata {
-  private static final int COMPACT_SINCE = 4;
+  private static final int FIRST_FLEXIBLE_VERSION = 4;
   private static final int LATEST_VERSION = 4;
 
   private GroupMetadata() {}
@@ -31,7 +32,7 @@ final class GroupMetadata {
     readString(in, version);
     readString(in, version);
     long sinceMs = version >= 2 ? in.readLong() : -1;
-    int members = version >= COMPACT_SINCE ? in.readUnsignedVarint() - 1 : in.readInt();
+    int members = version >= FIRST_FLEXIBLE_VERSION ? in.readUnsignedVarint() - 1 : in.readInt();
     // Kafka also writes this record for a group that has no members and is used only to store
     // offsets, for example offsets committed through the admin client.
     GroupKind kind = protocolType.isEmpty() && members == 0 ? GroupKind.SIMPLE : GroupKind.CLASSIC;
@@ -39,7 +40,7 @@ final class GroupMetadata {
   }
 
   private static String readString(BytesReader in, short version) {
-    if (version < COMPACT_SINCE) {
+    if (version < FIRST_FLEXIBLE_VERSION) {
       String text = in.readNullableString();
       return text == null ? "" : text;
     }

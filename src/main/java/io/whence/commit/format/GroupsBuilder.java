@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the state of consumer groups by replaying the records of the offsets topic in log order. The last record for each key takes effect,
- * and a tombstone deletes the key. Not thread-safe.
+ * Rebuilds the state of consumer groups by replaying the records of the offsets topic in log order.
+ * The last record for each key takes effect, and a tombstone deletes the key. Not thread-safe.
  */
 final class GroupsBuilder {
   private final Map<String, MutableGroup> groups = new HashMap<>();
-  private final Map<String, String> topics = new HashMap<>();
-  private final Map<TopicId, TopicId> topicIds = new HashMap<>();
+  private final Map<String, String> internedTopicNames = new HashMap<>();
+  private final Map<TopicId, TopicId> internedTopicIds = new HashMap<>();
 
   /** A group's mutable state during replay. */
   private static final class MutableGroup {
@@ -84,10 +84,11 @@ final class GroupsBuilder {
       remove(key);
       return;
     }
-    CommittedOffset committed = committed(position, parsed, headers);
+    CommittedOffset committed = toCommittedOffset(position, parsed, headers);
     mutableGroup(key.group())
         .offsets
-        .computeIfAbsent(topics.computeIfAbsent(key.topic(), name -> name), name -> new TreeMap<>())
+        .computeIfAbsent(
+            internedTopicNames.computeIfAbsent(key.topic(), name -> name), name -> new TreeMap<>())
         .put(key.partition(), committed);
   }
 
@@ -103,19 +104,19 @@ final class GroupsBuilder {
     }
   }
 
-  private CommittedOffset committed(
+  private CommittedOffset toCommittedOffset(
       long position, OffsetValue value, List<SourceRecord.Header> headers) {
     Optional<ChangeNote> note = ChangeNote.find(headers);
     long changePosition =
         note.filter(ChangeNote::renewal).map(ChangeNote::previousPosition).orElse(position);
-    TopicId id = value.id();
+    TopicId id = value.storedTopicId();
     return new CommittedOffset(
         value.nextOffset(),
-        value.epoch(),
+        value.leaderEpoch(),
         value.metadata(),
         value.commitTimeMs(),
         value.expiryMs(),
-        id == null ? null : topicIds.computeIfAbsent(id, firstInstance -> firstInstance),
+        id == null ? null : internedTopicIds.computeIfAbsent(id, firstInstance -> firstInstance),
         note.map(ChangeNote::highestWriterEpoch).orElse(-1L),
         changePosition);
   }

@@ -12,7 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the most recent changes to one group's committed offsets from the records of a Kafka offsets topic, which must be added in log order. A tombstone clears a partition's history. For a partition's oldest commit record, the previously committed offset is unknown, because the log cleaner may have removed older records. Not thread-safe.
+ * Collects the most recent changes to one group's committed offsets from the records of a Kafka
+ * offsets topic, which must be added in log order. A tombstone clears a partition's history. For a
+ * partition's oldest commit record, the previously committed offset is unknown, because the log
+ * cleaner may have removed older records. Not thread-safe.
  */
 public final class OffsetChanges {
   private final String group;
@@ -62,7 +65,7 @@ public final class OffsetChanges {
     OffsetValue committed = OffsetValue.parse(value);
     Deque<OffsetChange> history = changes.computeIfAbsent(partition, key -> new ArrayDeque<>());
     OffsetChange last = history.peekLast();
-    long before = last == null ? -1 : last.after();
+    long before = last == null ? -1 : last.newOffset();
     if (history.size() == limit) {
       history.removeFirst();
     }

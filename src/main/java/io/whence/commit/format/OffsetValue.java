@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param nextOffset the offset of the next record to consume
- * @param epoch the leader epoch; negative if there is none
+ * @param leaderEpoch the leader epoch; negative if there is none
  * @param commitTimeMs epoch milliseconds
  * @param expiryMs the explicit expiry time, in epoch milliseconds; negative if there is none
- * @param id the topic ID; null if there is none
+ * @param storedTopicId the topic ID; null if there is none
  */
 public record OffsetValue(
     long nextOffset,
-    int epoch,
+    int leaderEpoch,
     String metadata,
     long commitTimeMs,
     long expiryMs,
-    @Nullable TopicId id) {
+    @Nullable TopicId storedTopicId) {
   private static final int VERSION = 4;
   private static final int TOPIC_ID_TAG = 0;
   private static final int UUID_BYTES = 2 * Long.BYTES;
@@ -75,10 +75,10 @@ public record OffsetValue(
         new BytesWriter(FIXED_BYTES + metadata.length())
             .writeShort(VERSION)
             .writeLong(nextOffset)
-            .writeInt(epoch)
+            .writeInt(leaderEpoch)
             .writeCompactString(metadata)
             .writeLong(commitTimeMs);
-    TopicId topicId = id;
+    TopicId topicId = storedTopicId;
     if (topicId == null) {
       return out.writeUnsignedVarint(0).toBytes();
     }

@@ -34,7 +34,10 @@ public sealed interface OffsetsKey {
   /** A member of a consumer or Streams group. */
   record ConsumerMember(String group, String member) implements OffsetsKey {}
 
-  /** The stored response to a commit request, which is returned again if the client retries with the same request ID. */
+  /**
+   * The stored response to a commit request, which is returned again if the client retries with the
+   * same request ID.
+   */
   record Request(String group, String requestId) implements OffsetsKey {}
 
   /** A record type that does not affect offsets. */

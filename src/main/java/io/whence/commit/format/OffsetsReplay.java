@@ -9,25 +9,29 @@ import io.whence.record.RecordCursor;
 import java.util.Map;
 
 /**
- * Rebuilds the state of consumer groups by replaying a partition of {@code __consumer_offsets}. Like Kafka's group coordinator, it ignores records of
- * aborted and open transactions. Not thread-safe.
+ * Rebuilds the state of consumer groups by replaying a partition of {@code __consumer_offsets}.
+ * Like Kafka's group coordinator, it ignores records of aborted and open transactions. Not
+ * thread-safe.
  */
 public final class OffsetsReplay {
   private final LogSnapshot log;
   private final String name;
-  private final RequestListener requests;
+  private final StoredResponseListener responseListener;
   private final GroupsBuilder builder = new GroupsBuilder();
 
-  /** Is notified of each record that stores the response to a commit request. Whence writes these records so that it can deduplicate retried requests. */
+  /**
+   * Is notified of each record that stores the response to a commit request. Whence writes these
+   * records so that it can deduplicate retried requests.
+   */
   @FunctionalInterface
-  public interface RequestListener {
-    void onRequest(OffsetsKey.Request request, long responseTimeMs, long recordOffset);
+  public interface StoredResponseListener {
+    void onStoredResponse(OffsetsKey.Request request, long responseTimeMs, long recordOffset);
   }
 
-  private OffsetsReplay(LogSnapshot log, String name, RequestListener listener) {
+  private OffsetsReplay(LogSnapshot log, String name, StoredResponseListener listener) {
     this.log = log;
     this.name = name;
-    this.requests = listener;
+    this.responseListener = listener;
   }
 
   /**
@@ -37,7 +41,7 @@ public final class OffsetsReplay {
    * @throws io.whence.model.WhenceException if any part of the log is unreadable or malformed
    */
   public static Map<String, Group> read(
-      LogSnapshot log, String name, RequestListener listener, Cancellation cancellation) {
+      LogSnapshot log, String name, StoredResponseListener listener, Cancellation cancellation) {
     OffsetsReplay replay = new OffsetsReplay(log, name, listener);
     log.readAll(log.logStartOffset(), replay::visit, cancellation);
     return replay.builder.groups();
@@ -54,7 +58,7 @@ public final class OffsetsReplay {
     try {
       OffsetsKey parsed = OffsetsKey.parse(key);
       if (parsed instanceof OffsetsKey.Request request) {
-        requests.onRequest(request, record.timestampMs(), record.offset());
+        responseListener.onStoredResponse(request, record.timestampMs(), record.offset());
       } else if (!(parsed instanceof OffsetsKey.Other)) {
         builder.add(record.offset(), parsed, record.value(), record.headers());
       }

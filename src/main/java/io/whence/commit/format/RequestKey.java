@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A compact, collision-resistant key for an offset commit request: the first 128 bits of the SHA-256 hash of its
- * group ID and request ID. Immutable.
+ * A compact, collision-resistant key for an offset commit request: the first 128 bits of the
+ * SHA-256 hash of its group ID and request ID. Immutable.
  */
 public record RequestKey(long high, long low) {
   public static RequestKey of(String group, String requestId) {

@@ -14,11 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads individual records of {@code __consumer_offsets}. In this class, a <i>position</i> is the offset of a record in that topic, as opposed to the consumer offset that the record stores. */
+/**
+ * Reads individual records of {@code __consumer_offsets}. In this class, a <i>position</i> is the
+ * offset of a record in that topic, as opposed to the consumer offset that the record stores.
+ */
 public final class StoredCommits {
   private StoredCommits() {}
 
-  /** Returns the commit response that was stored at the given position for deduplicating retries. */
+  /**
+   * Returns the commit response that was stored at the given position for deduplicating retries.
+   */
   public static StoredResponse responseAt(LogSnapshot log, long position) {
     byte[] value = recordAt(log, position, Cancellation.NONE).map(StoredRecord::value).orElse(null);
     if (value == null) {
@@ -62,7 +67,7 @@ public final class StoredCommits {
                 new OffsetChange(
                     committed.commitTimeMs(),
                     n.writer(),
-                    n.before(),
+                    n.previousOffset(),
                     committed.nextOffset(),
                     n.requestId(),
                     n.cause()))
@@ -109,7 +114,7 @@ public final class StoredCommits {
         position);
   }
 
-  public static String nameOf(int partition) {
+  public static String partitionName(int partition) {
     return new TopicPartition(OffsetsTopic.NAME, partition).toString();
   }
 }

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The response to an offset commit request that has a request ID. It is stored as a record value in the offsets topic, so that a retry of the request receives the same response. Immutable.
+ * The response to an offset commit request that has a request ID. It is stored as a record value in
+ * the offsets topic, so that a retry of the request receives the same response. Immutable.
  *
  * <pre>
  *   int16 version 0, int64 fingerprint, int32 count, per result: int8 outcome, int64 before,

@@ -14,10 +14,10 @@ final class ClientSettings {
    * The transaction timeout. If a Whence server crashes during a transactional commit, the open
    * transaction blocks the group's OffsetFetch requests for at most this long.
    */
-  private static final Duration TRANSACTION_LIMIT = Duration.ofSeconds(10);
+  private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final String REQUEST_TIMEOUT = "request.timeout.ms";
-  private static final int ADMIN_PAUSE_MS = 10;
+  private static final String REQUEST_TIMEOUT_CONFIG = "request.timeout.ms";
+  private static final int ADMIN_RETRY_BACKOFF_MS = 10;
 
   private ClientSettings() {}
 
@@ -26,8 +26,8 @@ final class ClientSettings {
     Map<String, Object> settings = common(options, role);
     // To describe a group, AdminClient tries one group protocol after another and waits for the
     // retry backoff between attempts. A short backoff keeps these calls fast.
-    settings.put("retry.backoff.ms", ADMIN_PAUSE_MS);
-    if (!options.clientConfig().containsKey(REQUEST_TIMEOUT)) {
+    settings.put("retry.backoff.ms", ADMIN_RETRY_BACKOFF_MS);
+    if (!options.clientConfig().containsKey(REQUEST_TIMEOUT_CONFIG)) {
       // AdminClient requires default.api.timeout.ms to be at least request.timeout.ms.
       settings.put("default.api.timeout.ms", timeoutMs(options));
     }
@@ -38,7 +38,7 @@ final class ClientSettings {
   /** Returns the settings of the broker connections that are used to commit offsets. */
   static Map<String, Object> commits(KafkaGroupOptions options) {
     Map<String, Object> settings = common(options, "transactions");
-    settings.put("transaction.timeout.ms", (int) TRANSACTION_LIMIT.toMillis());
+    settings.put("transaction.timeout.ms", (int) TRANSACTION_TIMEOUT.toMillis());
     settings.putAll(options.clientConfig());
 
     return settings;
@@ -47,7 +47,7 @@ final class ClientSettings {
   private static Map<String, Object> common(KafkaGroupOptions options, String role) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("client.id", "whence-" + options.source() + "-" + role);
-    ClientTimeouts.put(settings, options.clientConfig(), options.requestTimeout());
+    ClientTimeouts.addDefaults(settings, options.clientConfig(), options.requestTimeout());
     settings.put("reconnect.backoff.max.ms", 1_000);
     settings.put("enable.metrics.push", false);
     return settings;

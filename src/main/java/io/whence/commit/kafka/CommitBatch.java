@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 final class CommitBatch implements Supplier<Boolean> {
   private static final int MAX_COMMITS = 128;
 
-  private final CommitWork work;
+  private final CommitExecutor commitExecutor;
   private final Duration timeout;
   private final List<PendingCommit> commits = new ArrayList<>();
 
@@ -24,15 +24,15 @@ final class CommitBatch implements Supplier<Boolean> {
    * Whether other commits may join this batch. A commit that specifies expected partition counts
    * runs alone, because the counts are checked only once per batch.
    */
-  private final boolean shareable;
+  private final boolean mergeable;
 
   private long bytes;
 
-  CommitBatch(PendingCommit first, CommitWork executor, Duration timeout) {
-    this.work = executor;
+  CommitBatch(PendingCommit first, CommitExecutor executor, Duration timeout) {
+    this.commitExecutor = executor;
     this.timeout = timeout;
     commits.add(first);
-    shareable =
+    mergeable =
         executor.usesTransaction(first.request()) && first.request().partitionCounts().isEmpty();
     for (CommitEntry entry : first.request().entries()) {
       bytes +=
@@ -49,8 +49,8 @@ final class CommitBatch implements Supplier<Boolean> {
   boolean tryMerge(CommitBatch next) {
     PendingCommit commit = next.commits.get(0);
     String id = commit.request().requestId();
-    if (!shareable
-        || !next.shareable
+    if (!mergeable
+        || !next.mergeable
         || commits.size() == MAX_COMMITS
         || bytes + next.bytes > OffsetBatches.MAX_BYTES
         || commits.stream()
@@ -70,7 +70,7 @@ final class CommitBatch implements Supplier<Boolean> {
   public Boolean get() {
     List<PendingCommit> started = commits.stream().filter(PendingCommit::start).toList();
     if (!started.isEmpty()) {
-      work.commit(started, Deadline.in(timeout));
+      commitExecutor.commit(started, Deadline.in(timeout));
     }
     return !started.isEmpty();
   }

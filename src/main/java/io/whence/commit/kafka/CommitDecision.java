@@ -43,7 +43,7 @@ record CommitDecision(
       if (result.outcome() == CommitOutcome.COMMITTED) {
         writes.put(prechecks.get(i).partition(), entry);
         Optional<CommittedOffset> stored = before.offset(prechecks.get(i).partition());
-        boolean alreadyStored = stored.isPresent() && isSame(entry, stored.get());
+        boolean alreadyStored = stored.isPresent() && matchesStoredOffset(entry, stored.get());
         result = alreadyStored ? unchanged(result) : result;
       }
       results.add(result);
@@ -52,12 +52,13 @@ record CommitDecision(
   }
 
   private static CommitResult unchanged(CommitResult result) {
-    return new CommitResult(CommitOutcome.UNCHANGED, result.before(), result.now(), null);
+    return new CommitResult(
+        CommitOutcome.UNCHANGED, result.previousOffset(), result.currentOffset(), null);
   }
 
-  private static boolean isSame(CommitEntry entry, CommittedOffset stored) {
+  private static boolean matchesStoredOffset(CommitEntry entry, CommittedOffset stored) {
     return entry.nextOffset() == stored.nextOffset()
-        && Math.max(entry.leaderEpoch(), -1) == Math.max(stored.epoch(), -1)
+        && Math.max(entry.leaderEpoch(), -1) == Math.max(stored.storedLeaderEpoch(), -1)
         && entry.metadata().equals(stored.metadata());
   }
 
@@ -65,7 +66,7 @@ record CommitDecision(
    * Returns the partitions whose committed offsets can be fetched from the group coordinator. This
    * excludes partitions that are unknown, unauthorized or without a leader.
    */
-  static List<TopicPartition> readable(List<EntryPrecheck> prechecks) {
+  static List<TopicPartition> readablePartitions(List<EntryPrecheck> prechecks) {
     return prechecks.stream()
         .filter(CommitDecision::isReadable)
         .map(EntryPrecheck::partition)
@@ -102,13 +103,14 @@ record CommitDecision(
     return writes.entrySet().stream()
         .allMatch(
             write ->
-                current.offset(write.getKey())
-                    .filter(stored -> isSame(write.getValue(), stored))
+                current
+                    .offset(write.getKey())
+                    .filter(stored -> matchesStoredOffset(write.getValue(), stored))
                     .isPresent());
   }
 
   /** Returns the group as the coordinator will report it after these writes. */
-  Group after() {
+  Group groupAfterWrites() {
     Map<String, TreeMap<Integer, Optional<CommittedOffset>>> changes = new HashMap<>();
     writes.forEach(
         (partition, entry) ->
@@ -116,7 +118,7 @@ record CommitDecision(
                 .computeIfAbsent(partition.topic(), topic -> new TreeMap<>())
                 .put(
                     partition.partition(),
-                    Optional.of(KafkaTypes.committed(KafkaTypes.kafka(entry)))));
+                    Optional.of(KafkaTypes.committed(KafkaTypes.toKafka(entry)))));
     return before.with(changes);
   }
 
@@ -138,7 +140,8 @@ record CommitDecision(
   Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets() {
     Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     writes.forEach(
-        (partition, entry) -> offsets.put(KafkaTypes.kafka(partition), KafkaTypes.kafka(entry)));
+        (partition, entry) ->
+            offsets.put(KafkaTypes.toKafka(partition), KafkaTypes.toKafka(entry)));
     return offsets;
   }
 
@@ -149,7 +152,7 @@ record CommitDecision(
     for (int i = 0; i < updated.size(); i++) {
       TopicPartition partition = prechecks.get(i).partition();
       if (writes.containsKey(partition) && rejected.containsKey(partition)) {
-        long stored = updated.get(i).before();
+        long stored = updated.get(i).previousOffset();
         WhenceException rejection = Objects.requireNonNull(rejected.get(partition));
         updated.set(i, new CommitResult(CommitOutcome.FAILED, stored, stored, rejection));
       }

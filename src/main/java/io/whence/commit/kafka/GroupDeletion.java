@@ -45,14 +45,16 @@ final class GroupDeletion {
    * Deletes offsets. If the coordinator rejects some partitions, the error lists the offsets that
    * were deleted.
    */
-  List<DeletedOffset> offsets(String group, List<TopicPartition> partitions, Deadline deadline) {
+  List<DeletedOffset> deleteOffsets(
+      String group, List<TopicPartition> partitions, Deadline deadline) {
     try {
-      Group before = reads.stableOrLatest(group, partitions, deadline);
+      Group before = reads.readStableOrLatest(group, partitions, deadline);
       List<DeletedOffset> deleted =
-          partitions.stream().map(partition -> deleted(before, partition)).toList();
-      List<DeletedOffset> existingOffsets = deleted.stream().filter(entry -> entry.before() >= 0).toList();
+          partitions.stream().map(partition -> toDeletedOffset(before, partition)).toList();
+      List<DeletedOffset> existingOffsets =
+          deleted.stream().filter(entry -> entry.previousOffset() >= 0).toList();
       if (!existingOffsets.isEmpty()) {
-        remove(group, existingOffsets, deadline);
+        deleteInBatches(group, existingOffsets, deadline);
       }
       return deleted;
     } catch (RuntimeException e) {
@@ -60,12 +62,13 @@ final class GroupDeletion {
     }
   }
 
-  private static DeletedOffset deleted(Group before, TopicPartition partition) {
+  private static DeletedOffset toDeletedOffset(Group before, TopicPartition partition) {
     return new DeletedOffset(
         partition, before.offset(partition).map(CommittedOffset::nextOffset).orElse(-1L));
   }
 
-  private void remove(String group, List<DeletedOffset> existingOffsets, Deadline deadline) {
+  private void deleteInBatches(
+      String group, List<DeletedOffset> existingOffsets, Deadline deadline) {
     int maxRecordBytes = OffsetBatches.recordBytes(group, "", "") + TopicName.MAX_LENGTH;
     RuntimeException firstFailure = null;
     Map<String, Long> deletedOffsets = new LinkedHashMap<>();
@@ -73,11 +76,11 @@ final class GroupDeletion {
         Lists.partition(existingOffsets, OffsetBatches.MAX_BYTES / maxRecordBytes)) {
       DeleteConsumerGroupOffsetsResult response = send(group, batch, deadline);
       for (DeletedOffset offset : batch) {
-        RuntimeException failure = failure(response, offset.partition(), deadline);
+        RuntimeException failure = awaitPartitionError(response, offset.partition(), deadline);
         if (failure != null) {
           firstFailure = firstFailure == null ? failure : firstFailure;
         } else {
-          deletedOffsets.put(offset.partition().toString(), offset.before());
+          deletedOffsets.put(offset.partition().toString(), offset.previousOffset());
         }
       }
     }
@@ -94,15 +97,15 @@ final class GroupDeletion {
             group,
             offsets.stream()
                 .map(DeletedOffset::partition)
-                .map(KafkaTypes::kafka)
+                .map(KafkaTypes::toKafka)
                 .collect(Collectors.toSet()),
             new DeleteConsumerGroupOffsetsOptions().timeoutMs(deadline.remainingMs()));
   }
 
-  private static @Nullable RuntimeException failure(
+  private static @Nullable RuntimeException awaitPartitionError(
       DeleteConsumerGroupOffsetsResult response, TopicPartition partition, Deadline deadline) {
     try {
-      AdminFutures.await(response.partitionResult(KafkaTypes.kafka(partition)), deadline);
+      AdminFutures.await(response.partitionResult(KafkaTypes.toKafka(partition)), deadline);
       return null;
     } catch (GroupIdNotFoundException e) {
       return null; // Another client deleted the whole group.
@@ -114,7 +117,7 @@ final class GroupDeletion {
   private WhenceException toClientError(RuntimeException failure, String group, Deadline deadline) {
     return switch (KafkaErrors.GROUP.reason(failure)) {
       case GROUP_ACTIVE -> members.activeGroupError(group, deadline);
-      case LEADER_UNAVAILABLE -> failures.unknownDeletion(failure, group);
+      case LEADER_UNAVAILABLE -> failures.deletionOutcomeUnknown(failure, group);
       default -> failures.ofGroup(failure, group);
     };
   }
@@ -125,8 +128,8 @@ final class GroupDeletion {
    * @throws WhenceException {@code UNKNOWN_GROUP} if it does not exist, or {@code GROUP_ACTIVE} if
    *     it has members
    */
-  int group(String group, Deadline deadline) {
-    int count = count(group, deadline);
+  int deleteGroup(String group, Deadline deadline) {
+    int count = countOffsets(group, deadline);
     try {
       AdminFutures.await(
           admin
@@ -144,9 +147,9 @@ final class GroupDeletion {
     }
   }
 
-  private int count(String group, Deadline deadline) {
+  private int countOffsets(String group, Deadline deadline) {
     try {
-      return reads.all(group, deadline).offsetCount();
+      return reads.readAll(group, deadline).offsetCount();
     } catch (GroupIdNotFoundException e) {
       throw CommitFailures.unknownGroup(group);
     } catch (RuntimeException e) {

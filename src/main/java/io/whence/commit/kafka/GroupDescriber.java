@@ -31,7 +31,7 @@ final class GroupDescriber {
   private final ReconnectingAdmin admin;
   private final Deadline deadline;
   private final BrokerWait wait;
-  private final Map<String, Membership> found = new HashMap<>();
+  private final Map<String, Membership> memberships = new HashMap<>();
   private final Map<String, RuntimeException> failures = new HashMap<>();
 
   GroupDescriber(ReconnectingAdmin admin, Deadline deadline, BrokerWait wait) {
@@ -44,11 +44,15 @@ final class GroupDescriber {
   Uni<GroupDescriber> run(List<String> names) {
     // Treat the group whose ID is the empty string as having no members. Consumers cannot join that
     // group, and ConsumerGroupDescribe rejects its ID.
-    found.put("", new Membership(GroupKind.SIMPLE, Membership.State.EMPTY, List.of()));
+    memberships.put("", new Membership(GroupKind.SIMPLE, Membership.State.EMPTY, List.of()));
     List<String> nonEmptyNames = names.stream().filter(name -> !name.isEmpty()).toList();
     return describe(nonEmptyNames, this::consumerGroups, KafkaMemberships::ofConsumers)
-        .chain(remainingNames -> describe(remainingNames, this::streamsGroups, KafkaMemberships::ofStreams))
-        .chain(remainingNames -> describe(remainingNames, this::shareGroups, KafkaMemberships::ofShare))
+        .chain(
+            remainingNames ->
+                describe(remainingNames, this::streamsGroups, KafkaMemberships::ofStreams))
+        .chain(
+            remainingNames ->
+                describe(remainingNames, this::shareGroups, KafkaMemberships::ofShare))
         .replaceWith(this);
   }
 
@@ -60,7 +64,7 @@ final class GroupDescriber {
     if (failure != null) {
       throw failure;
     }
-    return found.getOrDefault(name, Membership.ABSENT);
+    return memberships.getOrDefault(name, Membership.ABSENT);
   }
 
   /**
@@ -74,7 +78,8 @@ final class GroupDescriber {
     if (names.isEmpty()) {
       return Uni.createFrom().item(names);
     }
-    return AdminCalls.send(wait, deadline, () -> api.apply(names), futures -> futures.values().stream())
+    return AdminCalls.send(
+            wait, deadline, () -> api.apply(names), futures -> futures.values().stream())
         .map(responses -> read(responses, convert));
   }
 
@@ -84,7 +89,7 @@ final class GroupDescriber {
     responses.forEach(
         (name, response) -> {
           try {
-            found.put(name, convert.apply(AdminFutures.result(response)));
+            memberships.put(name, convert.apply(AdminFutures.result(response)));
           } catch (GroupIdNotFoundException | UnsupportedVersionException e) {
             notFound.add(name);
           } catch (RuntimeException e) {

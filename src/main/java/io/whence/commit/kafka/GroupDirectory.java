@@ -3,8 +3,8 @@ package io.whence.commit.kafka;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
+import io.whence.commit.GroupReadResult;
 import io.whence.commit.GroupState;
-import io.whence.commit.GroupsRead;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
@@ -39,7 +39,7 @@ final class GroupDirectory {
    */
   private static final int BATCH_SIZE = 500;
 
-  private static final String CONSUMERS = "consumer";
+  private static final String CONSUMER_PROTOCOL = "consumer";
 
   private final ReconnectingAdmin admin;
   private final GroupFailures failures;
@@ -58,7 +58,8 @@ final class GroupDirectory {
   Uni<Collection<Group>> groups(String prefix, Deadline deadline, BrokerWait wait) {
     Predicate<GroupListing> hasSupportedType =
         group -> mayHaveOffsets(group) || kind(group) == GroupKind.SHARE;
-    return matching(hasSupportedType.and(group -> group.groupId().startsWith(prefix)), deadline, wait)
+    return readMatchingGroups(
+            hasSupportedType.and(group -> group.groupId().startsWith(prefix)), deadline, wait)
         .map(
             result -> {
               if (!result.failures().isEmpty()) {
@@ -72,18 +73,20 @@ final class GroupDirectory {
    * Emits the groups whose IDs match the filter, together with an error for each group that cannot
    * be read. Fails if there are errors and no group could be read.
    */
-  Uni<GroupsRead> groups(Predicate<String> filter, Deadline deadline, BrokerWait wait) {
-    return matching(group -> mayHaveOffsets(group) && filter.test(group.groupId()), deadline, wait);
+  Uni<GroupReadResult> groups(Predicate<String> filter, Deadline deadline, BrokerWait wait) {
+    return readMatchingGroups(
+        group -> mayHaveOffsets(group) && filter.test(group.groupId()), deadline, wait);
   }
 
-  private Uni<GroupsRead> matching(
+  private Uni<GroupReadResult> readMatchingGroups(
       Predicate<GroupListing> filter, Deadline deadline, BrokerWait wait) {
     // If a broker is unresponsive, ListGroups waits until its timeout. Limit ListGroups to half of
     // the remaining time, so that the other half is left for OffsetFetch.
     Deadline listingDeadline = deadline.within(deadline.remaining().dividedBy(2));
     List<WhenceException> errors = new ArrayList<>();
-    return AdminCalls.send(wait, listingDeadline, () -> list(listingDeadline), Listing::responses)
-        .map(listing -> listed(listing, filter, errors))
+    return AdminCalls.send(
+            wait, listingDeadline, () -> list(listingDeadline), PendingListing::responses)
+        .map(listing -> filterListings(listing, filter, errors))
         .chain(
             listings ->
                 AdminCalls.send(
@@ -98,7 +101,7 @@ final class GroupDirectory {
               if (groups.isEmpty() && !errors.isEmpty()) {
                 throw errors.get(0);
               }
-              return new GroupsRead(groups, errors);
+              return new GroupReadResult(groups, errors);
             })
         .onFailure(KafkaException.class)
         .transform(failures::ofCluster);
@@ -108,19 +111,20 @@ final class GroupDirectory {
    * The pending ListGroups result, and the pending description of {@code __consumer_offsets}. The
    * description reveals leaderless partitions, whose groups would be missing from the result.
    */
-  private record Listing(ListGroupsResult groups, KafkaFuture<TopicDescription> offsetsTopic) {
+  private record PendingListing(
+      ListGroupsResult groups, KafkaFuture<TopicDescription> offsetsTopic) {
     Stream<KafkaFuture<?>> responses() {
       return Stream.of(groups.valid(), groups.errors(), offsetsTopic);
     }
   }
 
-  private Listing list(Deadline deadline) {
+  private PendingListing list(Deadline deadline) {
     ListGroupsOptions options = new ListGroupsOptions().timeoutMs(deadline.remainingMs());
-    return new Listing(admin.client().listGroups(options), leaders.describe(deadline));
+    return new PendingListing(admin.client().listGroups(options), leaders.describe(deadline));
   }
 
-  private List<GroupListing> listed(
-      Listing listing, Predicate<GroupListing> filter, List<WhenceException> errors) {
+  private List<GroupListing> filterListings(
+      PendingListing listing, Predicate<GroupListing> filter, List<WhenceException> errors) {
     leaders.failure(listing.offsetsTopic()).ifPresent(errors::add);
     AdminFutures.result(listing.groups().errors())
         .forEach(error -> errors.add(failures.ofCluster(error)));
@@ -128,9 +132,9 @@ final class GroupDirectory {
   }
 
   /** One OffsetFetch batch and its pending result. */
-  private record Batch(List<GroupListing> listed, ListConsumerGroupOffsetsResult result) {
+  private record Batch(List<GroupListing> groups, ListConsumerGroupOffsetsResult result) {
     Stream<KafkaFuture<?>> responses() {
-      return listed.stream().map(group -> result.partitionsToOffsetAndMetadata(group.groupId()));
+      return groups.stream().map(group -> result.partitionsToOffsetAndMetadata(group.groupId()));
     }
   }
 
@@ -161,13 +165,13 @@ final class GroupDirectory {
       case CONSUMER, STREAMS -> true;
       // Check the protocol directly, because isSimpleConsumerGroup() returns false if the broker
       // reports no group type. Brokers older than Kafka 3.8 report none.
-      case CLASSIC -> group.protocol().isEmpty() || group.protocol().equals(CONSUMERS);
+      case CLASSIC -> group.protocol().isEmpty() || group.protocol().equals(CONSUMER_PROTOCOL);
       default -> false;
     };
   }
 
   private void read(Batch batch, List<Group> groups, List<WhenceException> errors) {
-    for (GroupListing group : batch.listed()) {
+    for (GroupListing group : batch.groups()) {
       try {
         read(group, batch.result()).ifPresent(groups::add);
       } catch (WhenceException e) {

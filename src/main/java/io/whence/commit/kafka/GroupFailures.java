@@ -7,8 +7,8 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 
 /**
- * Converts Kafka's exceptions to the errors that Whence returns to its clients. Each error message names the affected group, topic or partition.
- * Immutable.
+ * Converts Kafka's exceptions to the errors that Whence returns to its clients. Each error message
+ * names the affected group, topic or partition. Immutable.
  */
 final class GroupFailures {
 
@@ -23,12 +23,12 @@ final class GroupFailures {
   }
 
   /** Returns the error for a commit whose outcome is unknown. */
-  WhenceException unknownCommit(Throwable failure, String group) {
+  WhenceException commitOutcomeUnknown(Throwable failure, String group) {
     return unknownOutcome(failure, group, "the commit succeeded");
   }
 
   /** Returns the error for a deletion whose outcome is unknown. */
-  WhenceException unknownDeletion(Throwable failure, String group) {
+  WhenceException deletionOutcomeUnknown(Throwable failure, String group) {
     return unknownOutcome(failure, group, "the deletion succeeded");
   }
 
@@ -99,7 +99,8 @@ final class GroupFailures {
       case GROUP_ACTIVE -> "the group has active members; stop the consumers first";
       case UNKNOWN_GROUP -> "not found in the cluster";
       case INVALID_ARGUMENT -> "the broker rejected the group ID as invalid";
-      case UNSUPPORTED -> "the brokers are too old for this request, or this Kafka service does not support it";
+      case UNSUPPORTED ->
+          "the brokers are too old for this request, or this Kafka service does not support it";
       default -> "the broker rejected the request";
     };
   }

@@ -21,13 +21,18 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Reads all offsets of several groups with batched OffsetFetch requests. Each group is fetched both with and without {@code requireStable}. A partition that is missing only from the stable response has a pending transactional commit. In that case the fetch is retried for a short time. If the transaction is still open after that, the group is reported with the offsets that it had before the transaction. Not thread-safe.
+ * Reads all offsets of several groups with batched OffsetFetch requests. Each group is fetched both
+ * with and without {@code requireStable}. A partition that is missing only from the stable response
+ * has a pending transactional commit. In that case the fetch is retried for a short time. If the
+ * transaction is still open after that, the group is reported with the offsets that it had before
+ * the transaction. Not thread-safe.
  */
 final class GroupFetch {
   private static final int GROUPS_PER_REQUEST = 100;
 
   /**
-   * The maximum number of offsets to fetch, which bounds memory use. Whence's API also limits the partitions per call, but that limit is checked only after the offsets have been fetched.
+   * The maximum number of offsets to fetch, which bounds memory use. Whence's API also limits the
+   * partitions per call, but that limit is checked only after the offsets have been fetched.
    */
   private static final int MAX_OFFSETS = 500_000;
 
@@ -39,7 +44,7 @@ final class GroupFetch {
 
   private record Responses(
       ListConsumerGroupOffsetsResult stable, ListConsumerGroupOffsetsResult latest) {
-    Stream<KafkaFuture<?>> of(String group) {
+    Stream<KafkaFuture<?>> futuresFor(String group) {
       return Stream.of(
           stable.partitionsToOffsetAndMetadata(group), latest.partitionsToOffsetAndMetadata(group));
     }
@@ -74,8 +79,11 @@ final class GroupFetch {
 
   private Uni<GroupFetch> fetch(List<String> names, Deadline deadline, Deadline stableDeadline) {
     return AdminCalls.send(
-            wait, deadline, () -> send(names, deadline), responses -> names.stream().flatMap(responses::of))
-        .map(responses -> names.stream().filter(name -> !read(name, responses)).toList())
+            wait,
+            deadline,
+            () -> send(names, deadline),
+            responses -> names.stream().flatMap(responses::futuresFor))
+        .map(responses -> names.stream().filter(name -> !storeResult(name, responses)).toList())
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(
             overload -> {
@@ -108,8 +116,11 @@ final class GroupFetch {
         client.listConsumerGroupOffsets(specs, OffsetReads.options(false, deadline)));
   }
 
-  /** Stores a group's offsets or error. Returns false if the group has a pending transactional commit and should be fetched again. */
-  private boolean read(String name, Responses responses) {
+  /**
+   * Stores a group's offsets or error. Returns false if the group has a pending transactional
+   * commit and should be fetched again.
+   */
+  private boolean storeResult(String name, Responses responses) {
     try {
       Group latest = offsets(name, responses.latest());
       Group stable = offsets(name, responses.stable());

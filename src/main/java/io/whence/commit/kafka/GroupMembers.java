@@ -13,7 +13,9 @@ import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Looks up a group's members to explain why the group coordinator rejected an offset change. The lookup is needed because the coordinator's error does not list the members, and because the coordinator returns the same error for a share group. Methods block until the brokers respond.
+ * Looks up a group's members to explain why the group coordinator rejected an offset change. The
+ * lookup is needed because the coordinator's error does not list the members, and because the
+ * coordinator returns the same error for a share group. Methods block until the brokers respond.
  * Thread-safe.
  */
 final class GroupMembers {
@@ -44,7 +46,8 @@ final class GroupMembers {
   }
 
   /**
-   * Returns a client error that explains why the coordinator rejected a change with a membership error such as UNKNOWN_MEMBER_ID. Returns empty if the group has no members.
+   * Returns a client error that explains why the coordinator rejected a change with a membership
+   * error such as UNKNOWN_MEMBER_ID. Returns empty if the group has no members.
    */
   Optional<WhenceException> explainRejection(String group, Deadline deadline) {
     try {

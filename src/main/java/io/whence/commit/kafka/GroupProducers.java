@@ -7,8 +7,8 @@ import io.whence.kafka.protocol.commit.ProtocolClient;
 
 /**
  * Caches one transactional producer per group for reuse across commits. Every Whence release uses
- * the transactional ID {@code PREFIX + GROUP}, so two Whence servers that commit for the same group fence each other even if they run different releases.
- * Thread-safe.
+ * the transactional ID {@code PREFIX + GROUP}, so two Whence servers that commit for the same group
+ * fence each other even if they run different releases. Thread-safe.
  */
 final class GroupProducers {
   private static final int MAX_GROUPS = 20_000;
@@ -24,7 +24,10 @@ final class GroupProducers {
     this.prefix = prefix;
   }
 
-  /** Returns the group's producer. The producer is not thread-safe, so call this only from a task that {@link GroupQueues} runs for that group. */
+  /**
+   * Returns the group's producer. The producer is not thread-safe, so call this only from a task
+   * that {@link GroupQueues} runs for that group.
+   */
   GroupProducer of(String group) {
     GroupProducer producer =
         producers
@@ -36,7 +39,10 @@ final class GroupProducers {
     return producer;
   }
 
-  /** Makes the producers of all groups send no member ID from now on; see {@link GroupProducer#omitMemberId}. */
+  /**
+   * Makes the producers of all groups send no member ID from now on; see {@link
+   * GroupProducer#omitMemberId}.
+   */
   void omitMemberIds() {
     omitMemberIds = true;
   }

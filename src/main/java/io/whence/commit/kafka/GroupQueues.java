@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one task queue per consumer group. The tasks of one group run one at a time in submission order, while tasks of different groups run concurrently.
- * An idle group uses no memory. Thread-safe.
+ * Keeps one task queue per consumer group. The tasks of one group run one at a time in submission
+ * order, while tasks of different groups run concurrently. An idle group uses no memory.
+ * Thread-safe.
  */
 final class GroupQueues implements AutoCloseable {
   /** The maximum number of queued tasks, which bounds memory while the brokers do not respond. */
@@ -33,7 +34,7 @@ final class GroupQueues implements AutoCloseable {
   private final Map<String, Deque<Task<?>>> queues = new HashMap<>();
 
   @GuardedBy("lock")
-  private int queued;
+  private int queuedTaskCount;
 
   @GuardedBy("lock")
   private boolean closed;
@@ -45,7 +46,8 @@ final class GroupQueues implements AutoCloseable {
   private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
     /**
      * Runs the work and returns an action that completes the future. The caller runs that action
-     * after it has advanced the group's queue, so that the future's callbacks do not block the group's queue.
+     * after it has advanced the group's queue, so that the future's callbacks do not block the
+     * group's queue.
      */
     Runnable run() {
       try {
@@ -75,7 +77,7 @@ final class GroupQueues implements AutoCloseable {
       Deque<Task<?>> queue = queues.get(group);
       if (queue != null) {
         queue.add(task);
-        queued++;
+        queuedTaskCount++;
         return task.result();
       }
       queues.put(group, new ArrayDeque<>());
@@ -83,14 +85,16 @@ final class GroupQueues implements AutoCloseable {
     try {
       executor.execute(() -> run(group, task));
     } catch (RejectedExecutionException e) {
-      reject(group);
+      failQueuedTasks(group);
       throw overloaded();
     }
     return task.result();
   }
 
   /**
-   * Tries to merge more work into the group's last queued task. {@code tryMerge} receives that task's work, performs the merge if possible, and returns whether it did. It runs under the queue lock, so the task cannot start in the meantime.
+   * Tries to merge more work into the group's last queued task. {@code tryMerge} receives that
+   * task's work, performs the merge if possible, and returns whether it did. It runs under the
+   * queue lock, so the task cannot start in the meantime.
    *
    * @return that task's future, or empty if no task is queued or {@code tryMerge} returned false
    */
@@ -110,7 +114,7 @@ final class GroupQueues implements AutoCloseable {
     if (closed) {
       throw WhenceException.of(ErrorReason.DRAINING, "the source is shutting down");
     }
-    if (queued >= MAX_WAITING) {
+    if (queuedTaskCount >= MAX_WAITING) {
       throw overloaded();
     }
   }
@@ -121,15 +125,16 @@ final class GroupQueues implements AutoCloseable {
   }
 
   /**
-   * Removes a group's queue and fails all tasks in it. Called when the executor has rejected the group's first task.
+   * Removes a group's queue and fails all tasks in it. Called when the executor has rejected the
+   * group's first task.
    */
-  private void reject(String group) {
+  private void failQueuedTasks(String group) {
     List<Task<?>> rejected = new ArrayList<>();
     synchronized (lock) {
       Deque<Task<?>> queue = queues.remove(group);
       if (queue != null) {
         rejected.addAll(queue);
-        queued -= queue.size();
+        queuedTaskCount -= queue.size();
       }
     }
     rejected.forEach(task -> task.fail(overloaded()));
@@ -154,7 +159,7 @@ final class GroupQueues implements AutoCloseable {
       if (next == null) {
         queues.remove(group);
       } else {
-        queued--;
+        queuedTaskCount--;
       }
       return next;
     }
@@ -186,7 +191,7 @@ final class GroupQueues implements AutoCloseable {
                 rejected.addAll(queue);
                 queue.clear();
               });
-      queued = 0;
+      queuedTaskCount = 0;
     }
     rejected.forEach(
         task -> task.fail(WhenceException.of(ErrorReason.DRAINING, "the source is shutting down")));

@@ -28,16 +28,21 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs offset commits of one group as a compare-and-set. Each attempt reads the committed offsets, checks the guards (preconditions such as an expected offset), and writes the new offsets in a transaction. It then reads the committed offsets again, and commits the transaction only if they have not changed. The
- * second read detects concurrent non-transactional commits, and the producer epoch fences other
- * Whence servers.
+ * Runs offset commits of one group as a compare-and-set. Each attempt reads the committed offsets,
+ * checks the guards (preconditions such as an expected offset), and writes the new offsets in a
+ * transaction. It then reads the committed offsets again, and commits the transaction only if they
+ * have not changed. The second read detects concurrent non-transactional commits, and the producer
+ * epoch fences other Whence servers.
  *
- * <p>Invariant: each commit takes effect at most once, and only if the committed offsets did not change between the first read and the transactional write. docs/group-offsets.md lists the race conditions that this class cannot prevent.
- * Blocking; not thread-safe.
+ * <p>Invariant: each commit takes effect at most once, and only if the committed offsets did not
+ * change between the first read and the transactional write. docs/group-offsets.md lists the race
+ * conditions that this class cannot prevent. Blocking; not thread-safe.
  */
 final class GuardedCommit {
   /**
-   * How long to wait for another server's open transaction. A healthy server completes its transaction within this time. A transaction that stays open longer is assumed to be abandoned, and is aborted by fencing its producer.
+   * How long to wait for another server's open transaction. A healthy server completes its
+   * transaction within this time. A transaction that stays open longer is assumed to be abandoned,
+   * and is aborted by fencing its producer.
    */
   private static final Duration FENCE_AFTER = Duration.ofMillis(50);
 
@@ -57,10 +62,10 @@ final class GuardedCommit {
   /** For each commit, the results and the offsets to write that the latest attempt computed. */
   private final List<CommitDecision> decisions = new ArrayList<>();
 
-  private Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected = Map.of();
+  private Map<org.apache.kafka.common.TopicPartition, KafkaException> rejectedPartitions = Map.of();
 
   /** The writes of a transaction whose outcome is unknown. */
-  private @Nullable CommitDecision inDoubt;
+  private @Nullable CommitDecision inDoubtWrites;
 
   private int failureCount;
   private int rejectionsWhileEmpty;
@@ -77,7 +82,8 @@ final class GuardedCommit {
   /**
    * Completes the commits, unless the coordinator rejects individual partitions.
    *
-   * @param prefetched the group's stable offsets, if the caller has just read them and this server has run no other commit for the group since
+   * @param prefetched the group's stable offsets, if the caller has just read them and this server
+   *     has run no other commit for the group since
    * @return the rejected partitions; if there are any, nothing was written
    * @throws KafkaException if nothing was committed because the brokers deny or do not support
    *     transactions
@@ -85,11 +91,11 @@ final class GuardedCommit {
   Map<org.apache.kafka.common.TopicPartition, KafkaException> run(Optional<Group> prefetched) {
     try {
       attempt(prefetched);
-      while (!commits.isEmpty() && rejected.isEmpty()) {
+      while (!commits.isEmpty() && rejectedPartitions.isEmpty()) {
         checkDeadline();
         attempt(Optional.empty());
       }
-      return rejected;
+      return rejectedPartitions;
     } catch (RuntimeException e) {
       throw failureOf(e);
     }
@@ -108,15 +114,15 @@ final class GuardedCommit {
     if (before == null) {
       return;
     }
-    CommitDecision unresolved = inDoubt;
+    CommitDecision unresolved = inDoubtWrites;
     if (unresolved != null && !unresolved.isStillValidFor(before)) {
       inferOutcome(unresolved, before);
       return;
     }
-    inDoubt = null;
+    inDoubtWrites = null;
     CommitDecision combined = checkGuards(before);
     if (combined.isEmpty() && store == null) {
-      succeed();
+      completeCommits();
     } else if (!producer.isInitialized()) {
       producer.init(deadline); // This fences other servers, so the next attempt reads again.
     } else if (write(combined, store)) {
@@ -125,7 +131,9 @@ final class GuardedCommit {
   }
 
   /**
-   * Looks up each commit in the result store, and completes the commits for which an earlier attempt has already stored a result. Returns the session that was opened on the store. Returns null if the attempt must restart.
+   * Looks up each commit in the result store, and completes the commits for which an earlier
+   * attempt has already stored a result. Returns the session that was opened on the store. Returns
+   * null if the attempt must restart.
    */
   private ResultStore.@Nullable Session deduplicate(ResultStore results) {
     ResultStore.Session store =
@@ -141,7 +149,7 @@ final class GuardedCommit {
             .orElse(null);
     if (store != null) {
       commits.forEach(commit -> commit.deduplicate(store));
-      inDoubt = null;
+      inDoubtWrites = null;
       awaitVisible(partitions(commits.stream().filter(PendingCommit::isDone).toList()));
       commits.removeIf(PendingCommit::isDone);
     }
@@ -153,15 +161,20 @@ final class GuardedCommit {
     AtomicReference<TopicPartition> blockedPartition = new AtomicReference<>();
     return awaitTransaction(
         () -> {
-          GroupRead read = context.reads().stable(group, partitions, deadline);
+          StableOffsetsResult read = context.reads().readStable(group, partitions, deadline);
           read.pending().stream().findFirst().ifPresent(blockedPartition::set);
-          return Optional.of(read).filter(GroupRead::isStable).map(GroupRead::group);
+          return Optional.of(read)
+              .filter(StableOffsetsResult::isStable)
+              .map(StableOffsetsResult::group);
         },
         () -> "the committed offset of " + blockedPartition.get());
   }
 
   /**
-   * Retries a read while an open transaction blocks it. If the read is still blocked after {@link #FENCE_AFTER}, this method fences the group's other producers and keeps waiting. Once it has fenced them, it returns empty instead of the value so that the caller restarts the attempt, because all reads of an attempt must happen after the fencing.
+   * Retries a read while an open transaction blocks it. If the read is still blocked after {@link
+   * #FENCE_AFTER}, this method fences the group's other producers and keeps waiting. Once it has
+   * fenced them, it returns empty instead of the value so that the caller restarts the attempt,
+   * because all reads of an attempt must happen after the fencing.
    */
   private <T> Optional<T> awaitTransaction(Supplier<Optional<T>> read, Supplier<String> subject) {
     Deadline fenceAt = deadline.within(FENCE_AFTER);
@@ -185,7 +198,7 @@ final class GuardedCommit {
 
   private static List<TopicPartition> partitions(List<PendingCommit> commits) {
     return commits.stream()
-        .flatMap(commit -> CommitDecision.readable(commit.prechecks()).stream())
+        .flatMap(commit -> CommitDecision.readablePartitions(commit.prechecks()).stream())
         .distinct()
         .toList();
   }
@@ -197,7 +210,8 @@ final class GuardedCommit {
     for (PendingCommit commit : commits) {
       decisions.add(
           commit.checkGuards(
-              decisions.isEmpty() ? before : decisions.get(decisions.size() - 1).after(), nowMs));
+              decisions.isEmpty() ? before : decisions.get(decisions.size() - 1).groupAfterWrites(),
+              nowMs));
     }
     return CommitDecision.combine(decisions);
   }
@@ -215,10 +229,10 @@ final class GuardedCommit {
     if (hasExpectedOffset || !unresolved.isAppliedIn(current)) {
       throw new TimeoutException("the response was lost");
     }
-    succeed();
+    completeCommits();
   }
 
-  private void succeed() {
+  private void completeCommits() {
     for (int i = 0; i < commits.size(); i++) {
       commits.get(i).succeed(decisions.get(i).results());
     }
@@ -229,7 +243,7 @@ final class GuardedCommit {
   private boolean write(CommitDecision combined, ResultStore.@Nullable Session store) {
     try {
       if (!combined.isEmpty()) {
-        rejected =
+        rejectedPartitions =
             producer.sendOffsets(
                 decisions.stream().map(CommitDecision::offsets).toList(), deadline);
         if (producer.omitsMemberId()) {
@@ -238,9 +252,9 @@ final class GuardedCommit {
           context.members().requireNoMembers(group, deadline);
         }
       }
-      if (!rejected.isEmpty()
+      if (!rejectedPartitions.isEmpty()
           || !combined.isStillValidFor(
-              context.reads().latest(group, combined.partitions(), deadline))) {
+              context.reads().readLatest(group, combined.partitions(), deadline))) {
         producer.abort(deadline);
         return false;
       }
@@ -256,7 +270,7 @@ final class GuardedCommit {
         producer.abort(deadline);
       }
       producer.invalidate();
-      recover(e);
+      handleWriteFailure(e);
       return false;
     }
   }
@@ -277,17 +291,18 @@ final class GuardedCommit {
       producer.omitMemberId();
       context.producers().omitMemberIds();
     } else if (rejectionsWhileEmpty > 2) {
-      throw new UnsupportedVersionException("the coordinator accepts transactional commits only from group members");
+      throw new UnsupportedVersionException(
+          "the coordinator accepts transactional commits only from group members");
     }
   }
 
   private void commitTransaction(CommitDecision combined) {
-    inDoubt = combined;
+    inDoubtWrites = combined;
     try {
       producer.commit(deadline);
     } catch (KafkaException e) {
       if (isFenced(e)) {
-        inDoubt = null;
+        inDoubtWrites = null;
         fencedBackoff.pause(deadline);
       } else if (++failureCount > MAX_FAILURES) {
         throw e;
@@ -301,22 +316,26 @@ final class GuardedCommit {
     // Checking one partition is enough, because the coordinator applies the commit marker to all
     // of the group's offsets atomically.
     awaitVisible(combined.partitions().stream().limit(1).toList());
-    succeed();
+    completeCommits();
   }
 
   /**
-   * Waits for the commit marker to reach the group coordinator, so that a client sees its own commit in its next read.
+   * Waits for the commit marker to reach the group coordinator, so that a client sees its own
+   * commit in its next read.
    */
   private void awaitVisible(Collection<TopicPartition> partitions) {
     try {
-      Group unused = context.reads().stableOrLatest(group, partitions, deadline);
+      Group unused = context.reads().readStableOrLatest(group, partitions, deadline);
     } catch (RuntimeException e) {
       // The commit is durable even if it cannot be read yet.
     }
   }
 
-  /** Handles an exception from the transactional write. Returns normally if another attempt may succeed, and throws otherwise. */
-  private void recover(RuntimeException failure) {
+  /**
+   * Handles an exception from the transactional write. Returns normally if another attempt may
+   * succeed, and throws otherwise.
+   */
+  private void handleWriteFailure(RuntimeException failure) {
     ErrorReason reason = KafkaErrors.GROUP.reason(failure);
     if (isFenced(failure)) {
       fencedBackoff.pause(deadline);
@@ -335,7 +354,8 @@ final class GuardedCommit {
   }
 
   /**
-   * Returns whether another producer has fenced this one. INVALID_TXN_STATE also counts as fencing, because the coordinator returns it just after it has aborted a fenced producer's transaction.
+   * Returns whether another producer has fenced this one. INVALID_TXN_STATE also counts as fencing,
+   * because the coordinator returns it just after it has aborted a fenced producer's transaction.
    */
   private static boolean isFenced(Throwable failure) {
     return failure instanceof ProducerFencedException
@@ -344,8 +364,8 @@ final class GuardedCommit {
   }
 
   private RuntimeException failureOf(RuntimeException failure) {
-    if (inDoubt != null) {
-      return context.failures().unknownCommit(failure, group);
+    if (inDoubtWrites != null) {
+      return context.failures().commitOutcomeUnknown(failure, group);
     }
     return failure instanceof KafkaException kafka && !TransactionSupport.isRejection(kafka)
         ? context.failures().ofGroup(failure, group)
@@ -354,7 +374,7 @@ final class GuardedCommit {
 
   private void checkDeadline() {
     if (deadline.isExpired()) {
-      throw inDoubt == null
+      throw inDoubtWrites == null
           ? unavailable(
               "repeated conflicts with concurrent commits; nothing was committed, retry later")
           : new TimeoutException("request timed out");

@@ -11,7 +11,7 @@ import io.whence.commit.FetchedGroups;
 import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
-import io.whence.commit.GroupsRead;
+import io.whence.commit.GroupReadResult;
 import io.whence.commit.OffsetChange;
 import io.whence.commit.SharedState;
 import io.whence.commit.kafka.cluster.CommitCall;
@@ -43,17 +43,21 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Reads, commits and deletes the consumer group offsets of a Kafka cluster. Offsets are not cached; every read goes to the group's coordinator. Commits and deletions of one group run sequentially on the executor, in call order. Every
- * wait is bounded by the request timeout, and work that is cancelled while queued never starts.
+ * Reads, commits and deletes the consumer group offsets of a Kafka cluster. Offsets are not cached;
+ * every read goes to the group's coordinator. Commits and deletions of one group run sequentially
+ * on the executor, in call order. Every wait is bounded by the request timeout, and work that is
+ * cancelled while queued never starts.
  *
- * <p>A guarded commit is a commit with preconditions, such as an expected offset. It runs as a compare-and-set in a Kafka transaction; see {@link GuardedCommit}. A
- * transaction of another application that stays open during the whole commit can still overwrite
- * the new offsets. If the brokers deny transactions, a guarded commit can also overwrite a
- * concurrent commit; {@link #warnings} then reports this risk.
+ * <p>A guarded commit is a commit with preconditions, such as an expected offset. It runs as a
+ * compare-and-set in a Kafka transaction; see {@link GuardedCommit}. A transaction of another
+ * application that stays open during the whole commit can still overwrite the new offsets. If the
+ * brokers deny transactions, a guarded commit can also overwrite a concurrent commit; {@link
+ * #warnings} then reports this risk.
  *
- * <p>The coordinator does not report an offset's commit time, topic ID, committing client or expiry time, so the returned offsets lack these fields. Results of requests with an ID are cached in memory, or, when Whence runs as a
- * cluster, in a Kafka topic that all nodes share (the state topic). In that mode, guarded commits
- * never fall back to non-transactional commits.
+ * <p>The coordinator does not report an offset's commit time, topic ID, committing client or expiry
+ * time, so the returned offsets lack these fields. Results of requests with an ID are cached in
+ * memory, or, when Whence runs as a cluster, in a Kafka topic that all nodes share (the state
+ * topic). In that mode, guarded commits never fall back to non-transactional commits.
  *
  * <p>Thread-safe. Methods without a {@link BrokerWait} may block on the brokers, so do not call
  * them on an event loop.
@@ -71,7 +75,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final Optional<StateTopic> state;
   private final Optional<CommitForwarder> forwarder;
   private final TransactionSupport transactions;
-  private final CommitWork commits;
+  private final CommitExecutor commits;
   private final GroupDeletion deletion;
   private final OffsetsHistory history;
 
@@ -85,7 +89,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     this.readAdmin = readAdmin;
     this.commitAdmin = commitAdmin;
     queues = new GroupQueues(options.executor());
-    requestIds = new RequestIdCache(options.requests(), options.clock());
+    requestIds = new RequestIdCache(options.requestCacheLimits(), options.clock());
     failures = new GroupFailures(options.source());
 
     directory =
@@ -109,7 +113,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
                     new ResultStore(
                         topic, options.clock(), limits(options, cluster.orElseThrow()))));
     commits =
-        new CommitWork(
+        new CommitExecutor(
             requests, new TopicChecks(commitAdmin, requests, failures), guarded, transactions);
     deletion = new GroupDeletion(commitAdmin, guarded);
     history = new OffsetsHistory(readAdmin, clients, options, failures);
@@ -127,7 +131,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    * Creates the clients without waiting for the brokers.
    *
    * @param clients the source's client factory, which caches the broker addresses
-   * @param cluster the settings for sharing state with other Whence nodes; empty for a standalone server
+   * @param cluster the settings for sharing state with other Whence nodes; empty for a standalone
+   *     server
    * @throws IllegalArgumentException if a client setting is invalid
    */
   public static KafkaGroupOffsets open(
@@ -157,21 +162,21 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
             admin,
             options.source(),
             sharing.cluster().stateTopic(),
-            limits(options, sharing).longest());
+            limits(options, sharing).longestTtl());
     return new StateTopic(
         setup, client, options.clock(), options.executor(), options.requestTimeout(), sharing);
   }
 
   private static CommitForwarder forwarder(
-      KafkaGroupOptions options, SharingOptions sharing, CommitForwarder.Local local) {
+      KafkaGroupOptions options, SharingOptions sharing, CommitForwarder.LocalCommitter local) {
     return new CommitForwarder(
         sharing.cluster(), sharing.transport(), local, options.clock(), options.executor());
   }
 
   private static ResultStore.Limits limits(KafkaGroupOptions options, SharingOptions sharing) {
     return new ResultStore.Limits(
-        options.requests().window(),
-        options.requests().limit(),
+        options.requestCacheLimits().window(),
+        options.requestCacheLimits().limit(),
         sharing.planTtl(),
         options.requestTimeout());
   }
@@ -282,8 +287,9 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if the groups cannot be listed
    */
   @Override
-  public GroupsRead groups(Predicate<String> groupFilter) {
-    return BrokerWait.block(Cancellation.NONE, wait -> directory.groups(groupFilter, deadline(), wait));
+  public GroupReadResult groups(Predicate<String> groupFilter) {
+    return BrokerWait.block(
+        Cancellation.NONE, wait -> directory.groups(groupFilter, deadline(), wait));
   }
 
   /** Always returns empty, because Kafka does not report when an offset expires. */
@@ -292,7 +298,10 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     return OptionalLong.empty();
   }
 
-  /** Reads the commit history of one partition. For several partitions, use {@link #histories}, which reads the offsets topic only once. */
+  /**
+   * Reads the commit history of one partition. For several partitions, use {@link #histories},
+   * which reads the offsets topic only once.
+   */
   @Override
   public List<OffsetChange> history(
       String group, TopicPartition partition, int limit, Cancellation cancellation) {
@@ -300,7 +309,9 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Reads the commit history of all of a group's partitions, in one pass over the {@code __consumer_offsets} partition that stores the group. The history does not show which client committed, and omits the commits that compaction has removed.
+   * Reads the commit history of all of a group's partitions, in one pass over the {@code
+   * __consumer_offsets} partition that stores the group. The history does not show which client
+   * committed, and omits the commits that compaction has removed.
    *
    * @throws WhenceException {@code NOT_AUTHORIZED} without the Read ACL on that topic, {@code
    *     LEADER_UNAVAILABLE}, or {@code OVERLOADED} if too many histories are being read
@@ -347,13 +358,15 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Queues the deletion of committed offsets. If the group subscribes to one of the topics, the deletion fails with {@code GROUP_ACTIVE}, but the offsets of the other topics are still deleted.
+   * Queues the deletion of committed offsets. If the group subscribes to one of the topics, the
+   * deletion fails with {@code GROUP_ACTIVE}, but the offsets of the other topics are still
+   * deleted.
    */
   @Override
   public CompletionStage<List<DeletedOffset>> deleteOffsets(
       String group, List<TopicPartition> partitions, Cancellation cancellation) {
     return runQueued(
-        group, cancellation, deadline -> deletion.offsets(group, partitions, deadline));
+        group, cancellation, deadline -> deletion.deleteOffsets(group, partitions, deadline));
   }
 
   /**
@@ -362,12 +375,12 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   @Override
   public CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation) {
-    return runQueued(group, cancellation, deadline -> deletion.group(group, deadline));
+    return runQueued(group, cancellation, deadline -> deletion.deleteGroup(group, deadline));
   }
 
   /**
-   * Queues work with its own timeout. The work can be cancelled only until it starts, so that no change
-   * is left half done.
+   * Queues work with its own timeout. The work can be cancelled only until it starts, so that no
+   * change is left half done.
    */
   private <T> CompletableFuture<T> runQueued(
       String group, Cancellation cancellation, Function<Deadline, T> work) {

@@ -10,12 +10,13 @@ import java.util.concurrent.Executor;
  *
  * @param source the source name, for messages
  * @param clientConfig Kafka client settings, which override this package's defaults
- * @param requestTimeout the timeout of each offset read or commit. For a commit, the timeout starts when the commit leaves its group's queue.
- * @param executor runs blocking broker requests. A commit occupies one thread, so the pool size limits
- *     how many groups commit concurrently.
- * @param transactionPrefix the prefix that is prepended to a group ID to form a transactional ID. It must be the same on all
- *     servers. An empty prefix disables transactions; conditional commits are then protected only
- *     against other commits made through this server.
+ * @param requestTimeout the timeout of each offset read or commit. For a commit, the timeout starts
+ *     when the commit leaves its group's queue.
+ * @param executor runs blocking broker requests. A commit occupies one thread, so the pool size
+ *     limits how many groups commit concurrently.
+ * @param transactionPrefix the prefix that is prepended to a group ID to form a transactional ID.
+ *     It must be the same on all servers. An empty prefix disables transactions; conditional
+ *     commits are then protected only against other commits made through this server.
  */
 public record KafkaGroupOptions(
     String source,
@@ -24,10 +25,11 @@ public record KafkaGroupOptions(
     InstantSource clock,
     Executor executor,
     String transactionPrefix,
-    RequestCacheLimits requests) {
+    RequestCacheLimits requestCacheLimits) {
 
   /**
-   * The limits of the cache that stores commit results by request ID, so that retried requests can be deduplicated.
+   * The limits of the cache that stores commit results by request ID, so that retried requests can
+   * be deduplicated.
    *
    * @param window how long a result is kept; must be positive
    * @param limit the maximum number of results; must be positive
@@ -35,7 +37,8 @@ public record KafkaGroupOptions(
   public record RequestCacheLimits(Duration window, int limit) {
     public RequestCacheLimits {
       if (window.isNegative() || window.isZero() || limit < 1) {
-        throw new IllegalArgumentException("the request cache limit (" + limit + ") and window (" + window + ") must be positive");
+        throw new IllegalArgumentException(
+            "the request cache limit (" + limit + ") and window (" + window + ") must be positive");
       }
     }
   }

@@ -13,7 +13,7 @@ final class KafkaTypes {
 
   private KafkaTypes() {}
 
-  static org.apache.kafka.common.TopicPartition kafka(TopicPartition partition) {
+  static org.apache.kafka.common.TopicPartition toKafka(TopicPartition partition) {
     return new org.apache.kafka.common.TopicPartition(partition.topic(), partition.partition());
   }
 
@@ -21,7 +21,7 @@ final class KafkaTypes {
     return new TopicPartition(partition.topic(), partition.partition());
   }
 
-  static OffsetAndMetadata kafka(CommitEntry entry) {
+  static OffsetAndMetadata toKafka(CommitEntry entry) {
     Optional<Integer> epoch =
         entry.leaderEpoch() < 0 ? Optional.empty() : Optional.of(entry.leaderEpoch());
     return new OffsetAndMetadata(entry.nextOffset(), epoch, entry.metadata());

@@ -24,8 +24,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Reads committed offsets from group coordinators. Methods block until the coordinator responds, and throw Kafka's exceptions unconverted.
- * Thread-safe.
+ * Reads committed offsets from group coordinators. Methods block until the coordinator responds,
+ * and throw Kafka's exceptions unconverted. Thread-safe.
  */
 final class OffsetReads {
   /**
@@ -49,7 +49,7 @@ final class OffsetReads {
   }
 
   /** Reads all offsets of a group as {@link GroupFetch} does, on the calling thread. */
-  Group all(String group, Deadline deadline) {
+  Group readAll(String group, Deadline deadline) {
     return BrokerWait.block(
             Cancellation.NONE,
             wait -> new GroupFetch(admin, deadline.remaining(), wait).run(List.of(group)))
@@ -57,36 +57,38 @@ final class OffsetReads {
   }
 
   /** Reads stable offsets, and reports the partitions with an open transaction as pending. */
-  GroupRead stable(String group, Collection<TopicPartition> partitions, Deadline deadline) {
+  StableOffsetsResult readStable(
+      String group, Collection<TopicPartition> partitions, Deadline deadline) {
     if (partitions.isEmpty()) {
-      return new GroupRead(Group.empty(group), Set.of());
+      return new StableOffsetsResult(Group.empty(group), Set.of());
     }
     Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets =
         fetch(group, partitions, true, deadline);
     Set<TopicPartition> pending = new HashSet<>(partitions);
     offsets.keySet().forEach(partition -> pending.remove(KafkaTypes.partition(partition)));
-    return new GroupRead(group(group, offsets), pending);
+    return new StableOffsetsResult(group(group, offsets), pending);
   }
 
   /** Reads the last committed offsets, ignoring open transactions. */
-  Group latest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
+  Group readLatest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     return partitions.isEmpty()
         ? Group.empty(group)
         : group(group, fetch(group, partitions, false, deadline));
   }
 
   /**
-   * Reads stable offsets. If a transaction stays open, returns the offsets that were committed before that transaction instead.
+   * Reads stable offsets. If a transaction stays open, returns the offsets that were committed
+   * before that transaction instead.
    */
-  Group stableOrLatest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
+  Group readStableOrLatest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     Deadline stableDeadline = deadline.within(OPEN_TRANSACTION_WAIT);
-    GroupRead read = stable(group, partitions, deadline);
+    StableOffsetsResult read = readStable(group, partitions, deadline);
     Backoff backoff = Backoff.forMarkers();
     while (!read.isStable() && !stableDeadline.isExpired()) {
       backoff.pause(stableDeadline);
-      read = stable(group, partitions, deadline);
+      read = readStable(group, partitions, deadline);
     }
-    return read.isStable() ? read.group() : latest(group, partitions, deadline);
+    return read.isStable() ? read.group() : readLatest(group, partitions, deadline);
   }
 
   static ListConsumerGroupOffsetsOptions options(boolean stable, Deadline deadline) {
@@ -99,7 +101,7 @@ final class OffsetReads {
       String group, Collection<TopicPartition> partitions, boolean stable, Deadline deadline) {
     try {
       return requests.fetch(
-          group, partitions.stream().map(KafkaTypes::kafka).toList(), stable, deadline);
+          group, partitions.stream().map(KafkaTypes::toKafka).toList(), stable, deadline);
     } catch (GroupIdNotFoundException e) {
       return Map.of(); // The group has no offsets.
     }

@@ -36,8 +36,8 @@ final class OffsetsHistory {
   static final String TOPIC = "__consumer_offsets";
   private static final int MAX_READERS = 2;
   private static final int MAX_POLL_RECORDS = 10_000;
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   /** Kafka's clients reject a shorter timeout. */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
@@ -82,7 +82,7 @@ final class OffsetsHistory {
       try {
         return read(consumer, group, limit, cancellation);
       } finally {
-        consumer.close(CloseOptions.timeout(CLOSE_LIMIT));
+        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
       }
     } catch (AuthorizationException e) {
       throw WhenceException.of(
@@ -121,7 +121,7 @@ final class OffsetsHistory {
       return changes; // No group has committed yet.
     }
     TopicPartition partition = new TopicPartition(TOPIC, partitionOf(group, partitionCount));
-    long highWatermark = end(partition, Deadline.in(timeout(cancellation)));
+    long highWatermark = fetchHighWatermark(partition, Deadline.in(timeout(cancellation)));
     long lastStableOffset =
         Objects.requireNonNull(
             consumer.endOffsets(List.of(partition), timeout(cancellation)).get(partition),
@@ -132,7 +132,7 @@ final class OffsetsHistory {
     Deadline progressDeadline = Deadline.in(options.requestTimeout());
     for (long position = 0; position < highWatermark; ) {
       cancellation.check();
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(partition)) {
+      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT).records(partition)) {
         changes.add(KafkaTypes.partition(partition), record.offset(), record.key(), record.value());
       }
       long previousPosition = position;
@@ -155,8 +155,11 @@ final class OffsetsHistory {
     return Duration.ofNanos(Math.min(remainingNanos, options.requestTimeout().toNanos()));
   }
 
-  /** Returns the partition's high watermark. The history is read up to this offset, because the last stable offset can still be below a commit that was already acknowledged. */
-  private long end(TopicPartition partition, Deadline deadline) {
+  /**
+   * Returns the partition's high watermark. The history is read up to this offset, because the last
+   * stable offset can still be below a commit that was already acknowledged.
+   */
+  private long fetchHighWatermark(TopicPartition partition, Deadline deadline) {
     ListOffsetsOptions listOptions = new ListOffsetsOptions().timeoutMs(deadline.remainingMs());
     return AdminFutures.await(
             admin
@@ -167,7 +170,10 @@ final class OffsetsHistory {
         .offset();
   }
 
-  /** Returns the partition of the offsets topic that stores a group, using the same formula as the brokers. */
+  /**
+   * Returns the partition of the offsets topic that stores a group, using the same formula as the
+   * brokers.
+   */
   static int partitionOf(String group, int partitionCount) {
     int hash = group.hashCode();
     return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitionCount;

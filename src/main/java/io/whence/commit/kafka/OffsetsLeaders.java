@@ -15,9 +15,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Checks that every partition of the offsets topic has a leader, in order to detect an incomplete ListGroups result. A broker lists only the groups in the partitions of {@code
- * __consumer_offsets} that it leads, so the groups in a leaderless partition are silently missing.
- * Thread-safe.
+ * Checks that every partition of the offsets topic has a leader, in order to detect an incomplete
+ * ListGroups result. A broker lists only the groups in the partitions of {@code __consumer_offsets}
+ * that it leads, so the groups in a leaderless partition are silently missing. Thread-safe.
  */
 final class OffsetsLeaders {
   private final ReconnectingAdmin admin;

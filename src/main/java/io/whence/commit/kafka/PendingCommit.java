@@ -60,7 +60,10 @@ final class PendingCommit {
     return result != null || failure != null;
   }
 
-  /** Returns whether the commit should run. If the commit was cancelled while queued, marks it as failed and returns false. */
+  /**
+   * Returns whether the commit should run. If the commit was cancelled while queued, marks it as
+   * failed and returns false.
+   */
   boolean start() {
     try {
       cancellation.check();
@@ -71,10 +74,13 @@ final class PendingCommit {
   }
 
   /**
-   * Looks for a result that any Whence node has stored for this request. The rules are the same as in {@link RequestIdCache}. If the stored result is final, it becomes the result of this commit. If the request was partly applied, only the entries that failed with a retriable error run again. If the request ID was used for a different request, this commit fails.
+   * Looks for a result that any Whence node has stored for this request. The rules are the same as
+   * in {@link RequestIdCache}. If the stored result is final, it becomes the result of this commit.
+   * If the request was partly applied, only the entries that failed with a retriable error run
+   * again. If the request ID was used for a different request, this commit fails.
    */
   void deduplicate(ResultStore.Session store) {
-    ResultStore.Stored stored = store.find(call).orElse(null);
+    ResultStore.StoredCommitResult stored = store.find(call).orElse(null);
     if (stored == null) {
       store.capacityError(call).ifPresent(this::fail);
       return;
@@ -94,7 +100,8 @@ final class PendingCommit {
   }
 
   /**
-   * Checks the commit's preconditions, such as expected offsets. The returned decision has a result for every entry, including the entries that an earlier call already completed.
+   * Checks the commit's preconditions, such as expected offsets. The returned decision has a result
+   * for every entry, including the entries that an earlier call already completed.
    */
   CommitDecision checkGuards(Group before, long nowMs) {
     if (earlierResults.isEmpty()) {
@@ -102,21 +109,24 @@ final class PendingCommit {
     }
     CommitDecision retryDecision =
         CommitDecision.of(
-            request().withEntries(retriable(request().entries())),
-            retriable(prechecks),
+            request().withEntries(selectRetriable(request().entries())),
+            selectRetriable(prechecks),
             before,
             nowMs);
-    return new CommitDecision(before, merged(retryDecision.results().iterator()::next), retryDecision.writes());
+    return new CommitDecision(
+        before,
+        mergeWithEarlierResults(retryDecision.results().iterator()::next),
+        retryDecision.writes());
   }
 
-  private <T> List<T> retriable(List<T> perEntry) {
+  private <T> List<T> selectRetriable(List<T> perEntry) {
     return IntStream.range(0, earlierResults.size())
         .filter(i -> earlierResults.get(i).isRetriable())
         .mapToObj(perEntry::get)
         .toList();
   }
 
-  private List<CommitResult> merged(Supplier<CommitResult> nextRetryResult) {
+  private List<CommitResult> mergeWithEarlierResults(Supplier<CommitResult> nextRetryResult) {
     return earlierResults.stream()
         .map(entry -> entry.isRetriable() ? nextRetryResult.get() : entry)
         .toList();
@@ -136,13 +146,18 @@ final class PendingCommit {
     }
     if (!earlierResults.isEmpty()
         && call.markUnknownIfDelivered(cause) instanceof WhenceException whenceError) {
-      succeed(merged(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, whenceError)));
+      succeed(
+          mergeWithEarlierResults(
+              () -> new CommitResult(CommitOutcome.FAILED, -1, -1, whenceError)));
     } else {
       failure = cause;
     }
   }
 
-  /** Returns a future that completes with this commit's outcome once the batch of commits that contains it has finished. */
+  /**
+   * Returns a future that completes with this commit's outcome once the batch of commits that
+   * contains it has finished.
+   */
   CompletableFuture<CommitCall.Result> outcomeAfter(CompletableFuture<?> batch) {
     return batch.handle(
         (ignored, thrown) -> {

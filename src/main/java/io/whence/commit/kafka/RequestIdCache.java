@@ -24,16 +24,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the results of recent commit requests in memory, by group and request ID, so that a retried request is not applied twice. Requests that fail
- * entirely with retriable errors are not cached. A retry of a partly applied request runs only the
- * entries with a retriable error.
+ * Caches the results of recent commit requests in memory, by group and request ID, so that a
+ * retried request is not applied twice. Requests that fail entirely with retriable errors are not
+ * cached. A retry of a partly applied request runs only the entries with a retriable error.
  *
  * <p>Invariant: no result is evicted within the deduplication window; a full cache rejects new IDs
  * instead. Thread-safe.
  */
 final class RequestIdCache {
   private final Object lock = new Object();
-  private final KafkaGroupOptions.RequestCacheLimits memory;
+  private final KafkaGroupOptions.RequestCacheLimits cacheLimits;
   private final InstantSource clock;
 
   /** The cached requests, oldest first. */
@@ -41,13 +41,13 @@ final class RequestIdCache {
   private final Map<Key, CachedRequest> requests = new LinkedHashMap<>();
 
   RequestIdCache(KafkaGroupOptions.RequestCacheLimits limits, InstantSource clock) {
-    this.memory = limits;
+    this.cacheLimits = limits;
     this.clock = clock;
   }
 
   /** Runs a commit request. */
   @FunctionalInterface
-  interface Work {
+  interface CommitRunner {
     /** Starts the request unless it is cancelled, and returns one result per entry. */
     CompletableFuture<List<CommitResult>> begin(CommitRequest request, Cancellation cancellation);
   }
@@ -62,7 +62,7 @@ final class RequestIdCache {
    * @param work runs the request, or its retriable entries
    * @throws WhenceException {@code REQUEST_ID_REUSED} or {@code OVERLOADED}
    */
-  CommitReply commit(CommitRequest request, Cancellation cancellation, Work work) {
+  CommitReply commit(CommitRequest request, Cancellation cancellation, CommitRunner work) {
     Key key = new Key(request.group(), request.requestId());
     long fingerprint = CommitRules.fingerprint(request);
     CachedRequest cached;
@@ -72,8 +72,8 @@ final class RequestIdCache {
     synchronized (lock) {
       evictExpired();
       isRetry = requests.containsKey(key);
-      if (!isRetry && requests.size() >= memory.limit()) {
-        throw CommitFailures.tooManyRequests(memory.limit());
+      if (!isRetry && requests.size() >= cacheLimits.limit()) {
+        throw CommitFailures.tooManyRequests(cacheLimits.limit());
       }
       cached =
           requests.computeIfAbsent(key, k -> new CachedRequest(k, fingerprint, clock.millis()));
@@ -90,7 +90,9 @@ final class RequestIdCache {
   }
 
   /**
-   * The results of one request ID, and the calls that wait for its running attempt. An attempt is one execution of the request. The fields are modified only while the cache's lock is held. Thread-safe.
+   * The results of one request ID, and the calls that wait for its running attempt. An attempt is
+   * one execution of the request. The fields are modified only while the cache's lock is held.
+   * Thread-safe.
    */
   private final class CachedRequest implements Cancellation {
     private final Key key;
@@ -98,7 +100,7 @@ final class RequestIdCache {
     private final long receivedMs;
 
     /** The calls that wait for the running attempt. */
-    private final Queue<Cancellation> calls = new ConcurrentLinkedQueue<>();
+    private final Queue<Cancellation> waitingCalls = new ConcurrentLinkedQueue<>();
 
     /** The last result of each entry; empty until an attempt returns results. */
     private volatile List<CommitResult> lastResults = List.of();
@@ -118,7 +120,7 @@ final class RequestIdCache {
     @Override
     public void check() {
       WhenceException cancelled = null;
-      for (Cancellation call : calls) {
+      for (Cancellation call : waitingCalls) {
         try {
           call.check();
           return;
@@ -132,7 +134,8 @@ final class RequestIdCache {
     }
 
     /**
-     * Registers a call as waiting for the results, and returns whether that call must start a new attempt. The caller must hold the cache's lock.
+     * Registers a call as waiting for the results, and returns whether that call must start a new
+     * attempt. The caller must hold the cache's lock.
      */
     boolean join(Cancellation call) {
       boolean startsAttempt =
@@ -144,13 +147,13 @@ final class RequestIdCache {
         results = new CompletableFuture<>();
       }
       if (running) {
-        calls.add(call);
+        waitingCalls.add(call);
       }
       return startsAttempt;
     }
 
     /** Starts an attempt for the entries that have no final result. */
-    void begin(CommitRequest request, Work work) {
+    void begin(CommitRequest request, CommitRunner work) {
       try {
         CompletableFuture<Boolean> unused =
             work.begin(unfinishedEntries(request), this).handle(this::complete);
@@ -180,11 +183,11 @@ final class RequestIdCache {
       List<CommitResult> merged;
       synchronized (lock) {
         attempt = results;
-        merged = merged(attemptResults, failure == null ? null : KafkaErrors.cause(failure));
+        merged = mergeResults(attemptResults, failure == null ? null : KafkaErrors.cause(failure));
         lastResults = attemptResults == null ? lastResults : merged;
         // Update the state first, because a notified client may retry immediately.
         running = false;
-        calls.clear();
+        waitingCalls.clear();
         if (lastResults.stream().noneMatch(CommitResult::isApplied)
             && (attemptResults == null
                 || lastResults.stream().anyMatch(CommitResult::isRetriable))) {
@@ -199,10 +202,10 @@ final class RequestIdCache {
     }
 
     /**
-     * Merges the outcome of an attempt into the results of earlier attempts. Returns an empty list if the first attempt
-     * failed.
+     * Merges the outcome of an attempt into the results of earlier attempts. Returns an empty list
+     * if the first attempt failed.
      */
-    private List<CommitResult> merged(
+    private List<CommitResult> mergeResults(
         @Nullable List<CommitResult> attemptResults, @Nullable Throwable failure) {
       if (attemptResults != null) {
         return lastResults.isEmpty()
@@ -224,9 +227,10 @@ final class RequestIdCache {
   @GuardedBy("lock")
   private void evictExpired() {
     long nowMs = clock.millis();
-    for (Iterator<CachedRequest> oldestFirst = requests.values().iterator(); oldestFirst.hasNext(); ) {
+    for (Iterator<CachedRequest> oldestFirst = requests.values().iterator();
+        oldestFirst.hasNext(); ) {
       CachedRequest cached = oldestFirst.next();
-      boolean expired = nowMs - cached.receivedMs >= memory.window().toMillis();
+      boolean expired = nowMs - cached.receivedMs >= cacheLimits.window().toMillis();
       if (!expired || cached.running) {
         return;
       }

@@ -39,10 +39,14 @@ import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * Validates the entries of an offset commit (one entry per partition) against topic metadata and log start and end offsets. This data is requested from the brokers, because Whence's local replicas can be behind or incomplete.
+ * Validates the entries of an offset commit (one entry per partition) against topic metadata and
+ * log start and end offsets. This data is requested from the brokers, because Whence's local
+ * replicas can be behind or incomplete.
  *
- * <p>Only topic descriptions are cached. If an entry fails a check against a cached description, it is checked again against a fresh description. Accepting an entry based on a cached description is safe, because the coordinator checks the
- * topic's existence and Read ACL again on every write. Blocking and thread-safe.
+ * <p>Only topic descriptions are cached. If an entry fails a check against a cached description, it
+ * is checked again against a fresh description. Accepting an entry based on a cached description is
+ * safe, because the coordinator checks the topic's existence and Read ACL again on every write.
+ * Blocking and thread-safe.
  */
 final class TopicChecks {
   /** The default of the brokers' offset.metadata.max.bytes. */
@@ -62,9 +66,10 @@ final class TopicChecks {
   /**
    * The topic ID, log bounds or rejection of each entry, in order.
    *
-   * @param committed the group's stable offsets; present only if cached topic descriptions were used, because the offsets are then fetched together with the log bounds
+   * @param committed the group's stable offsets; present only if cached topic descriptions were
+   *     used, because the offsets are then fetched together with the log bounds
    */
-  record Checked(List<EntryPrecheck> prechecks, Optional<Group> committed) {}
+  record TopicCheckResult(List<EntryPrecheck> prechecks, Optional<Group> committed) {}
 
   TopicChecks(ReconnectingAdmin admin, OffsetRequests requests, GroupFailures failures) {
     this.admin = admin;
@@ -73,18 +78,21 @@ final class TopicChecks {
   }
 
   /** Checks entries, in a single round trip if their topics are cached. */
-  Checked check(CommitRequest request, Deadline deadline) {
-    Optional<Checked> cached =
+  TopicCheckResult check(CommitRequest request, Deadline deadline) {
+    Optional<TopicCheckResult> cached =
         request.partitionCounts().isEmpty()
             ? fromCache(request.group(), request.entries(), deadline)
             : Optional.empty();
-    return cached.orElseGet(() -> new Checked(precheck(request, deadline), Optional.empty()));
+    return cached.orElseGet(
+        () -> new TopicCheckResult(precheck(request, deadline), Optional.empty()));
   }
 
-  private Optional<Checked> fromCache(String group, List<CommitEntry> entries, Deadline deadline) {
+  private Optional<TopicCheckResult> fromCache(
+      String group, List<CommitEntry> entries, Deadline deadline) {
     List<EntryPrecheck> prechecks = new ArrayList<>(entries.size());
     Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders = new HashMap<>();
-    Set<org.apache.kafka.common.TopicPartition> distinctPartitions = new LinkedHashSet<>(2 * entries.size());
+    Set<org.apache.kafka.common.TopicPartition> distinctPartitions =
+        new LinkedHashSet<>(2 * entries.size());
     TopicDescription topic = null;
     for (CommitEntry entry : entries) {
       if (topic == null || !topic.name().equals(entry.partition().topic())) {
@@ -98,7 +106,7 @@ final class TopicChecks {
         return Optional.empty();
       }
       prechecks.add(precheck);
-      var partition = KafkaTypes.kafka(entry.partition());
+      var partition = KafkaTypes.toKafka(entry.partition());
       distinctPartitions.add(partition);
       if (!entry.allowOutOfRange()) {
         Node leader = topic.partitions().get(partition.partition()).leader();
@@ -111,13 +119,16 @@ final class TopicChecks {
         .filter(snapshot -> snapshot.committed().size() == partitions.size())
         .map(
             snapshot ->
-                new Checked(
+                new TopicCheckResult(
                     prechecks.stream().map(precheck -> withBounds(precheck, snapshot)).toList(),
                     Optional.of(OffsetReads.group(group, snapshot.committed()))));
   }
 
   /**
-   * Returns whether an entry must bypass the cache. An entry with a topic ID must bypass it, because no later request verifies that ID. An entry that has an expected offset and allows out-of-range offsets must also bypass it. Otherwise, a deleted topic would be reported as a mismatch of the expected offset.
+   * Returns whether an entry must bypass the cache. An entry with a topic ID must bypass it,
+   * because no later request verifies that ID. An entry that has an expected offset and allows
+   * out-of-range offsets must also bypass it. Otherwise, a deleted topic would be reported as a
+   * mismatch of the expected offset.
    */
   private static boolean needsFreshDescription(CommitEntry entry) {
     return entry.topicId() != null
@@ -126,11 +137,11 @@ final class TopicChecks {
 
   private static EntryPrecheck withBounds(
       EntryPrecheck precheck, OffsetRequests.Snapshot snapshot) {
-    var partition = KafkaTypes.kafka(precheck.partition());
+    var partition = KafkaTypes.toKafka(precheck.partition());
     LogBounds bounds =
         new LogBounds(
-            snapshot.starts().getOrDefault(partition, 0L),
-            snapshot.ends().getOrDefault(partition, 0L));
+            snapshot.startOffsets().getOrDefault(partition, 0L),
+            snapshot.endOffsets().getOrDefault(partition, 0L));
     return new EntryPrecheck(precheck.partition(), precheck.id(), bounds, null);
   }
 
@@ -141,7 +152,7 @@ final class TopicChecks {
    */
   List<EntryPrecheck> precheck(CommitRequest request, Deadline deadline) {
     List<CommitEntry> entries = request.entries();
-    Topics topics = topics(entries, deadline);
+    DescribedTopics topics = describeTopics(entries, deadline);
     List<EntryPrecheck> prechecks = new ArrayList<>(entries.size());
     List<TopicPartition> rangeCheckedPartitions = new ArrayList<>();
     for (CommitEntry entry : entries) {
@@ -152,7 +163,7 @@ final class TopicChecks {
       }
     }
     if (!rangeCheckedPartitions.isEmpty()) {
-      Bounds bounds = new Bounds(rangeCheckedPartitions, deadline);
+      LogBoundsRequests bounds = new LogBoundsRequests(rangeCheckedPartitions, deadline);
       for (int i = 0; i < prechecks.size(); i++) {
         if (prechecks.get(i).rejection() == null && !entries.get(i).allowOutOfRange()) {
           prechecks.set(i, bounds.addTo(prechecks.get(i)));
@@ -163,10 +174,10 @@ final class TopicChecks {
   }
 
   /** The DescribeTopics results by name. Each topic is in exactly one map. */
-  private record Topics(
+  private record DescribedTopics(
       Map<String, TopicDescription> described, Map<String, WhenceException> failed) {}
 
-  private Topics topics(List<CommitEntry> entries, Deadline deadline) {
+  private DescribedTopics describeTopics(List<CommitEntry> entries, Deadline deadline) {
     Set<String> names =
         entries.stream().map(entry -> entry.partition().topic()).collect(Collectors.toSet());
     Map<String, KafkaFuture<TopicDescription>> responses =
@@ -178,7 +189,7 @@ final class TopicChecks {
                     .includeAuthorizedOperations(true)
                     .timeoutMs(deadline.remainingMs()))
             .topicNameValues();
-    Topics topics = new Topics(new HashMap<>(), new HashMap<>());
+    DescribedTopics topics = new DescribedTopics(new HashMap<>(), new HashMap<>());
     responses.forEach(
         (topic, response) -> {
           try {
@@ -193,8 +204,11 @@ final class TopicChecks {
     return topics;
   }
 
-  /** Fails the whole request if every topic failed with {@code LEADER_UNAVAILABLE}. The client then receives a retriable gRPC status instead of one error per entry. */
-  private static void requireReachable(Topics topics) {
+  /**
+   * Fails the whole request if every topic failed with {@code LEADER_UNAVAILABLE}. The client then
+   * receives a retriable gRPC status instead of one error per entry.
+   */
+  private static void requireReachable(DescribedTopics topics) {
     boolean unavailable =
         topics.described().isEmpty()
             && topics.failed().values().stream()
@@ -204,7 +218,8 @@ final class TopicChecks {
     }
   }
 
-  private EntryPrecheck precheck(CommitEntry entry, Topics topics, Map<String, Integer> expectedPartitionCounts) {
+  private EntryPrecheck precheck(
+      CommitEntry entry, DescribedTopics topics, Map<String, Integer> expectedPartitionCounts) {
     TopicPartition partition = entry.partition();
     TopicDescription topic = topics.described().get(partition.topic());
     if (topic == null) {
@@ -244,7 +259,8 @@ final class TopicChecks {
   }
 
   /**
-   * Enforces Kafka's default metadata limit. The setting whence.groups.metadata-max-chars applies only to offsets that Whence stores itself (the embedded source).
+   * Enforces Kafka's default metadata limit. The setting whence.groups.metadata-max-chars applies
+   * only to offsets that Whence stores itself (the embedded source).
    */
   private static void requireMetadataLength(CommitEntry entry) {
     int length = entry.metadata().length();
@@ -306,14 +322,18 @@ final class TopicChecks {
     }
   }
 
-  /** Returns whether the ACLs may allow reading the topic. This is checked before the commit, because one denied entry would abort the whole transaction. */
+  /**
+   * Returns whether the ACLs may allow reading the topic. This is checked before the commit,
+   * because one denied entry would abort the whole transaction.
+   */
   private static boolean mayRead(TopicDescription topic) {
     Set<AclOperation> allowed = topic.authorizedOperations();
     return allowed == null || allowed.isEmpty() || allowed.contains(AclOperation.READ);
   }
 
   /**
-   * Returns whether a partition has no leader. This is checked before ListOffsets is sent, because AdminClient would retry the request for a leaderless partition without backoff.
+   * Returns whether a partition has no leader. This is checked before ListOffsets is sent, because
+   * AdminClient would retry the request for a leaderless partition without backoff.
    */
   private static boolean hasNoLeader(TopicDescription topic, int partition) {
     Node leader = topic.partitions().get(partition).leader();
@@ -321,12 +341,12 @@ final class TopicChecks {
   }
 
   /** Requests the start and end offsets of partitions concurrently. Not thread-safe. */
-  private final class Bounds {
+  private final class LogBoundsRequests {
     private final Deadline deadline;
     private final ListOffsetsResult earliest;
     private final ListOffsetsResult latest;
 
-    Bounds(List<TopicPartition> partitions, Deadline deadline) {
+    LogBoundsRequests(List<TopicPartition> partitions, Deadline deadline) {
       this.deadline = deadline;
       earliest = request(partitions, OffsetSpec.earliest());
       latest = request(partitions, OffsetSpec.latest());
@@ -334,7 +354,7 @@ final class TopicChecks {
 
     private ListOffsetsResult request(List<TopicPartition> partitions, OffsetSpec spec) {
       Map<org.apache.kafka.common.TopicPartition, OffsetSpec> specs = new HashMap<>();
-      partitions.forEach(partition -> specs.put(KafkaTypes.kafka(partition), spec));
+      partitions.forEach(partition -> specs.put(KafkaTypes.toKafka(partition), spec));
       return admin
           .client()
           .listOffsets(specs, new ListOffsetsOptions().timeoutMs(deadline.remainingMs()));
@@ -353,7 +373,7 @@ final class TopicChecks {
 
     private long awaitOffset(ListOffsetsResult result, EntryPrecheck precheck) {
       return AdminFutures.await(
-              result.partitionResult(KafkaTypes.kafka(precheck.partition())), deadline)
+              result.partitionResult(KafkaTypes.toKafka(precheck.partition())), deadline)
           .offset();
     }
   }

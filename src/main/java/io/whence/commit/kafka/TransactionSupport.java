@@ -15,30 +15,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether guarded (compare-and-set) commits can use transactions. After the brokers reject a
- * transaction, Whence tries transactions again once a minute, so that it notices newly granted ACLs and broker upgrades.
- * Thread-safe.
+ * transaction, Whence tries transactions again once a minute, so that it notices newly granted ACLs
+ * and broker upgrades. Thread-safe.
  */
 final class TransactionSupport {
   private static final Logger LOG = Logger.getLogger("io.whence");
   private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
-  private static final String EFFECT =
+  private static final String CONSEQUENCE_TEXT =
       ", so a guarded commit can overwrite a concurrent commit and an atomic commit can apply"
           + " partially";
 
   private final String source;
   private final String prefix;
 
-  /** When to try transactions again; null unless the brokers rejected the most recent transaction. */
+  /**
+   * When to try transactions again; null unless the brokers rejected the most recent transaction.
+   */
   private volatile @Nullable Deadline retryAt;
 
   private volatile Deadline warnUntil = Deadline.in(Duration.ZERO);
   private volatile String warning;
 
-  /** Creates a tracker. {@code prefix} is the transactional ID prefix; an empty prefix disables transactions. */
+  /**
+   * Creates a tracker. {@code prefix} is the transactional ID prefix; an empty prefix disables
+   * transactions.
+   */
   TransactionSupport(String source, String prefix) {
     this.source = source;
     this.prefix = prefix;
-    warning = "source '" + source + "': transactions are disabled" + EFFECT;
+    warning = "source '" + source + "': transactions are disabled" + CONSEQUENCE_TEXT;
   }
 
   /**
@@ -56,17 +61,17 @@ final class TransactionSupport {
     return !prefix.isEmpty() && (retry == null || retry.isExpired());
   }
 
-  void rejected(KafkaException failure) {
+  void recordRejection(KafkaException failure) {
     Throwable cause = KafkaErrors.cause(failure);
     String problem =
         cause instanceof TransactionalIdAuthorizationException
             ? "not authorized to use transactional IDs with prefix '"
                 + prefix
                 + "'"
-                + EFFECT
+                + CONSEQUENCE_TEXT
                 + "; grant WRITE on these transactional IDs"
             : "the brokers do not support transactional offset commits"
-                + EFFECT
+                + CONSEQUENCE_TEXT
                 + " ("
                 + cause.getMessage()
                 + ")";
@@ -86,7 +91,8 @@ final class TransactionSupport {
   }
 
   /**
-   * Returns the client error for a transaction that the brokers rejected while Whence runs as a cluster. In that mode, Whence never falls back to non-transactional commits.
+   * Returns the client error for a transaction that the brokers rejected while Whence runs as a
+   * cluster. In that mode, Whence never falls back to non-transactional commits.
    */
   WhenceException transactionsRequiredError(KafkaException failure) {
     return failure instanceof TransactionalIdAuthorizationException
@@ -111,7 +117,7 @@ final class TransactionSupport {
         source);
   }
 
-  void succeeded() {
+  void recordSuccess() {
     retryAt = null;
   }
 

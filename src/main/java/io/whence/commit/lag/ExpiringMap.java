@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded map whose entries expire an hour after their last update. A full map ignores new keys
- * instead of evicting old ones. The periodic consumer lag poll visits all keys in sequence, so if there were more keys than the map can hold, LRU eviction would remove every entry before its next use. Not thread-safe.
+ * instead of evicting old ones. The periodic consumer lag poll visits all keys in sequence, so if
+ * there were more keys than the map can hold, LRU eviction would remove every entry before its next
+ * use. Not thread-safe.
  */
 final class ExpiringMap<K, V> {
   static final long EXPIRY_MS = 3_600_000;

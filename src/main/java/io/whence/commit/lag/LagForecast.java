@@ -7,7 +7,8 @@ import java.util.OptionalLong;
  * first. Immutable.
  *
  * @param windowMs the interval over which the trend was measured
- * @param catchUpMs the estimated time until the group catches up; 0 if it is already keeping up with the producers; empty if the time is unknown or the group will never catch up
+ * @param catchUpMs the estimated time until the group catches up; 0 if it is already keeping up
+ *     with the producers; empty if the time is unknown or the group will never catch up
  * @param retentionMarginMs the time until retention can delete the next unread record
  */
 public record LagForecast(
@@ -20,7 +21,10 @@ public record LagForecast(
     return new LagForecast(trend, windowMs, catchUpMs, marginMs);
   }
 
-  /** Combines the forecasts of two partitions. The result has the worse trend, the longer catch-up time and the smaller retention margin. */
+  /**
+   * Combines the forecasts of two partitions. The result has the worse trend, the longer catch-up
+   * time and the smaller retention margin.
+   */
   public LagForecast worst(LagForecast other) {
     LagForecast worse = other.severity() > severity() ? other : this;
     return new LagForecast(
@@ -33,7 +37,9 @@ public record LagForecast(
   }
 
   /**
-   * Returns a higher number for a worse trend. {@code STALLED} and {@code FALLING_BEHIND} rank above {@code UNKNOWN}, so that a partition with an unknown trend cannot hide a problem in another partition.
+   * Returns a higher number for a worse trend. {@code STALLED} and {@code FALLING_BEHIND} rank
+   * above {@code UNKNOWN}, so that a partition with an unknown trend cannot hide a problem in
+   * another partition.
    */
   private int severity() {
     return switch (trend) {

@@ -8,7 +8,10 @@ import io.whence.model.TopicPartition;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Forecasts consumer lag for one source (such as a Kafka cluster) by tracking each group's progress in each partition. Thread-safe. */
+/**
+ * Forecasts consumer lag for one source (such as a Kafka cluster) by tracking each group's progress
+ * in each partition. Thread-safe.
+ */
 final class LagForecaster {
   /** The estimated heap usage of one group's progress in one partition. */
   static final int PARTITION_BYTES = 400;
@@ -39,7 +42,7 @@ final class LagForecaster {
         new PartitionProgress.Sample(
             timeMs, lag.committed(), bounds.logStartOffset(), bounds.endOffset(), behind);
     PartitionProgress progress = partitions.get(key, timeMs);
-    if (progress != null && progress.continuesWith(sample)) {
+    if (progress != null && progress.isComparableWith(sample)) {
       progress.add(sample);
     } else {
       progress = new PartitionProgress(sample);
@@ -52,15 +55,19 @@ final class LagForecaster {
     if (!behind) {
       return forecast;
     }
-    if (forecast.trend() == LagTrend.STALLED && lag.recordsError() != null && sample.lag() == 1) {
+    if (forecast.trend() == LagTrend.STALLED && lag.fetchError() != null && sample.lag() == 1) {
       // The only unread offset could not be fetched. It may be a transaction marker, and many
       // consumers never commit past a trailing marker.
       return LagForecast.UNKNOWN;
     }
-    OptionalLong ageMs = lag.stalenessMs();
+    OptionalLong ageMs = lag.timeLagMs();
     return forecast.withRetentionMarginMs(
         LagForecast.min(
-            ageMs.isPresent() ? retention.ageMarginMs(ageMs.getAsLong()) : OptionalLong.empty(),
-            retention.limitsSize() ? progress.sizeMarginMs(sample) : OptionalLong.empty()));
+            ageMs.isPresent()
+                ? retention.timeUntilExpiryMs(ageMs.getAsLong())
+                : OptionalLong.empty(),
+            retention.limitsSize()
+                ? progress.sizeRetentionMarginMs(sample)
+                : OptionalLong.empty()));
   }
 }

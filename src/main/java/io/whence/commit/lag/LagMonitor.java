@@ -16,12 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Measures consumer lag for one source (such as a Kafka cluster). It holds the state that the periodic lag polls and the GetGroupLag calls share: record timestamps fetched from the brokers, topic retention settings, and earlier lag samples for trends and history. The state is in memory
+ * Measures consumer lag for one source (such as a Kafka cluster). It holds the state that the
+ * periodic lag polls and the GetGroupLag calls share: record timestamps fetched from the brokers,
+ * topic retention settings, and earlier lag samples for trends and history. The state is in memory
  * and limited to a fraction of the heap. Thread-safe.
  */
 public final class LagMonitor {
-  private static final long CACHE_BYTES = Runtime.getRuntime().maxMemory() / 8;
-  private static final long BLOCK_BYTES = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+  private static final long UNREAD_CACHE_BYTES = Runtime.getRuntime().maxMemory() / 8;
+  private static final long TIMESTAMP_CACHE_BYTES =
+      Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
   private static final long FORECAST_BYTES = Runtime.getRuntime().maxMemory() / 8;
   private static final long HISTORY_BYTES = Runtime.getRuntime().maxMemory() / 16;
   private static final int MAX_ENTRIES = 1_000_000;
@@ -29,18 +32,19 @@ public final class LagMonitor {
   private final InstantSource clock;
   private final LagReader reader = new LagReader();
   private final UnreadCache cache =
-      new UnreadCache(entries(CACHE_BYTES, UnreadCache.ENTRY_BYTES), BLOCK_BYTES);
-  private final RetentionCache retentions = new RetentionCache();
+      new UnreadCache(
+          maxEntries(UNREAD_CACHE_BYTES, UnreadCache.ENTRY_BYTES), TIMESTAMP_CACHE_BYTES);
+  private final RetentionCache retentionCache = new RetentionCache();
   private final LagForecaster forecaster =
-      new LagForecaster(entries(FORECAST_BYTES, LagForecaster.PARTITION_BYTES));
+      new LagForecaster(maxEntries(FORECAST_BYTES, LagForecaster.PARTITION_BYTES));
   private final LagHistory history =
-      new LagHistory(entries(HISTORY_BYTES, LagHistory.SERIES_BYTES));
+      new LagHistory(maxEntries(HISTORY_BYTES, LagHistory.SERIES_BYTES));
 
   public LagMonitor(InstantSource clock) {
     this.clock = clock;
   }
 
-  private static int entries(long bytes, int entryBytes) {
+  private static int maxEntries(long bytes, int entryBytes) {
     return (int) Math.min(MAX_ENTRIES, bytes / entryBytes);
   }
 
@@ -49,7 +53,8 @@ public final class LagMonitor {
   }
 
   /**
-   * Starts measuring the lag in the given topics. The caller must already have checked that the topics' metadata is up to date.
+   * Starts measuring the lag in the given topics. The caller must already have checked that the
+   * topics' metadata is up to date.
    *
    * @param timeMs when the committed offsets were read, according to {@link #nowMs}
    */
@@ -59,7 +64,7 @@ public final class LagMonitor {
       IsolationLevel isolation,
       long timeMs,
       BrokerWait wait) {
-    return retentions
+    return retentionCache
         .read(source, topics, timeMs, wait)
         .map(retentionByTopic -> new Measurement(source, retentionByTopic, isolation, timeMs));
   }
@@ -114,7 +119,10 @@ public final class LagMonitor {
       return forecaster.add(key, lag, timeMs, retention);
     }
 
-    /** Adds a group's total lag over all partitions of a topic to the history. Only lag measured with read_uncommitted is recorded. */
+    /**
+     * Adds a group's total lag over all partitions of a topic to the history. Only lag measured
+     * with read_uncommitted is recorded.
+     */
     public void addToHistory(String group, String topic, LagSum sum) {
       if (isolation == IsolationLevel.READ_UNCOMMITTED) {
         history.add(group, topic, timeMs, sum);
@@ -123,7 +131,7 @@ public final class LagMonitor {
 
     /** Returns the samples of the last hour, oldest first. */
     public List<LagHistory.Sample> history(String group, String topic) {
-      return history.of(group, topic, timeMs);
+      return history.samplesOf(group, topic, timeMs);
     }
 
     private Retention retention(String topic) {

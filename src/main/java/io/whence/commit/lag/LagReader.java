@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class LagReader {
 
   /**
-   * Computes the lag of one partition. For an exact result, the caller must read the committed offset first, then the log, and then the topic ID. If the log were read first, a newer committed offset could appear to be beyond the log end.
+   * Computes the lag of one partition. For an exact result, the caller must read the committed
+   * offset first, then the log, and then the topic ID. If the log were read first, a newer
+   * committed offset could appear to be beyond the log end.
    *
    * @param topicId the ID of the log's topic, if known
    * @param nowMs the time at which the age of the next unread record is measured, in epoch
@@ -50,7 +52,7 @@ public final class LagReader {
     UnreadRecords unread = UnreadRecords.UNKNOWN;
     WhenceException recordsError = null;
     try {
-      unread = log.unread(offset, cache);
+      unread = log.summarizeUnread(offset, cache);
     } catch (WhenceException e) {
       if (!RemoteSearch.isIncomplete(e) && !RemoteSearch.isReadDenied(e)) {
         throw e;

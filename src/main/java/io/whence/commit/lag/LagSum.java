@@ -11,19 +11,19 @@ public final class LagSum {
   private int partitionCount;
   private long offsetLag;
   private long recordLag;
-  private long maxStalenessMs = -1;
+  private long maxTimeLagMs = -1;
   private long maxSpanMs = -1;
-  private int withoutOffset;
-  private int stale;
-  private int belowStart;
-  private int aheadOfEnd;
-  private int failed;
-  private int uncounted;
-  private int known;
-  private int unreadable;
+  private int withoutOffsetCount;
+  private int staleOffsetCount;
+  private int belowStartCount;
+  private int aheadOfEndCount;
+  private int failedCount;
+  private int withoutRecordLagCount;
+  private int knownLagCount;
+  private int unreadableCount;
   private boolean timeLagUnknown;
-  private int uncommitted;
-  private long uncommittedOffsets;
+  private int assignedWithoutOffsetCount;
+  private long uncommittedBacklog;
   private @Nullable LagForecast forecast;
 
   /** Adds a partition with its forecast, and whether it is assigned to a member of the group. */
@@ -33,44 +33,45 @@ public final class LagSum {
       forecast = forecast == null ? partitionForecast : forecast.worst(partitionForecast);
     }
     if (assigned && lag.status() == LagStatus.NO_OFFSET) {
-      uncommitted++;
-      uncommittedOffsets = saturatedAdd(uncommittedOffsets, lag.backlogOffsets().orElse(0));
+      assignedWithoutOffsetCount++;
+      uncommittedBacklog = saturatedAdd(uncommittedBacklog, lag.backlogOffsets().orElse(0));
     }
   }
 
   void add(PartitionLag lag) {
-    known += lag.status().isKnown() ? 1 : 0;
-    unreadable += lag.recordsError() == null ? 0 : 1;
-    timeLagUnknown |= lag.recordsError() != null || lag.isTimeLagUnknown();
+    knownLagCount += lag.status().isKnown() ? 1 : 0;
+    unreadableCount += lag.fetchError() == null ? 0 : 1;
+    timeLagUnknown |= lag.fetchError() != null || lag.isTimeLagUnknown();
     partitionCount++;
     countStatus(lag);
-    uncounted += lag.status().isKnown() && lag.recordLag().isEmpty() ? 1 : 0;
+    withoutRecordLagCount += lag.status().isKnown() && lag.recordLag().isEmpty() ? 1 : 0;
     offsetLag = saturatedAdd(offsetLag, lag.offsetLag().orElse(0));
     recordLag = saturatedAdd(recordLag, lag.recordLag().orElse(0));
-    maxStalenessMs = Math.max(maxStalenessMs, lag.stalenessMs().orElse(-1));
+    maxTimeLagMs = Math.max(maxTimeLagMs, lag.timeLagMs().orElse(-1));
     maxSpanMs = Math.max(maxSpanMs, lag.spanMs().orElse(-1));
   }
 
   private void countStatus(PartitionLag lag) {
     switch (lag.status()) {
       case CAUGHT_UP, BEHIND -> {}
-      case BELOW_START -> belowStart++;
-      case AHEAD_OF_END -> aheadOfEnd++;
-      case NO_OFFSET -> withoutOffset++;
-      case STALE_TOPIC -> stale++;
-      case UNKNOWN_TOPIC, UNKNOWN_PARTITION -> countUnknown(lag);
-      case FAILED -> failed++;
+      case BELOW_START -> belowStartCount++;
+      case AHEAD_OF_END -> aheadOfEndCount++;
+      case NO_OFFSET -> withoutOffsetCount++;
+      case STALE_TOPIC -> staleOffsetCount++;
+      case UNKNOWN_TOPIC, UNKNOWN_PARTITION -> countNonexistentPartition(lag);
+      case FAILED -> failedCount++;
     }
   }
 
   /**
-   * Counts a partition that does not exist. If the group has a committed offset for the partition, the topic must have been deleted, so the offset is counted as stale.
+   * Counts a partition that does not exist. If the group has a committed offset for the partition,
+   * the topic must have been deleted, so the offset is counted as stale.
    */
-  private void countUnknown(PartitionLag lag) {
+  private void countNonexistentPartition(PartitionLag lag) {
     if (lag.committedOffset().isPresent()) {
-      stale++;
+      staleOffsetCount++;
     } else {
-      withoutOffset++;
+      withoutOffsetCount++;
     }
   }
 
@@ -87,68 +88,70 @@ public final class LagSum {
   }
 
   /**
-   * Returns the largest time lag (the age of a partition's next unread record). Returns empty if no partition has a time lag, or if the next unread record of any partition is unreadable or has no
+   * Returns the largest time lag (the age of a partition's next unread record). Returns empty if no
+   * partition has a time lag, or if the next unread record of any partition is unreadable or has no
    * timestamp.
    */
-  public OptionalLong maxStalenessMs() {
-    return maxStalenessMs < 0 || timeLagUnknown
+  public OptionalLong maxTimeLagMs() {
+    return maxTimeLagMs < 0 || timeLagUnknown
         ? OptionalLong.empty()
-        : OptionalLong.of(maxStalenessMs);
+        : OptionalLong.of(maxTimeLagMs);
   }
 
   /**
-   * Returns the largest time span covered by a partition's unread records. Returns empty if no span is known, or if the time lag of any partition is unknown.
+   * Returns the largest time span covered by a partition's unread records. Returns empty if no span
+   * is known, or if the time lag of any partition is unknown.
    */
   public OptionalLong maxSpanMs() {
     return maxSpanMs < 0 || timeLagUnknown ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
   }
 
   public int partitionsWithoutOffset() {
-    return withoutOffset;
+    return withoutOffsetCount;
   }
 
   /** Returns the number of partitions whose offset belongs to a deleted or recreated topic. */
   public int partitionsStale() {
-    return stale;
+    return staleOffsetCount;
   }
 
   public int partitionsBelowStart() {
-    return belowStart;
+    return belowStartCount;
   }
 
   public int partitionsAheadOfEnd() {
-    return aheadOfEnd;
+    return aheadOfEndCount;
   }
 
   public int partitionsFailed() {
-    return failed;
+    return failedCount;
   }
 
   /**
    * Returns how many partitions are excluded from {@link #recordLag} because counting their records
    * would exceed the limit on data fetched from the brokers.
    */
-  public int partitionsUncounted() {
-    return uncounted;
+  public int partitionsWithoutRecordLag() {
+    return withoutRecordLagCount;
   }
 
-  int partitionsKnown() {
-    return known;
+  int partitionsWithKnownLag() {
+    return knownLagCount;
   }
 
   /** Returns the number of partitions whose next unread record could not be fetched. */
   public int partitionsUnreadable() {
-    return unreadable;
+    return unreadableCount;
   }
 
   /** Returns the number of assigned partitions without a committed offset. */
   public int partitionsUncommitted() {
-    return uncommitted;
+    return assignedWithoutOffsetCount;
   }
 
   /** Returns the total backlog, in offsets, of the assigned partitions without a commit. */
-  public long uncommittedOffsets() {
-    return uncommittedOffsets;
+  public long uncommittedBacklog() {
+    return uncommittedBacklog;
   }
 
   /**
@@ -159,7 +162,7 @@ public final class LagSum {
     if (forecast == null) {
       return LagForecast.UNKNOWN;
     }
-    return uncommittedOffsets > 0 ? forecast.worst(LagForecast.UNKNOWN) : forecast;
+    return uncommittedBacklog > 0 ? forecast.worst(LagForecast.UNKNOWN) : forecast;
   }
 
   private static long saturatedAdd(long sum, long addend) {

@@ -5,7 +5,7 @@ import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DescribedGroups;
 import io.whence.commit.Group;
-import io.whence.commit.GroupsRead;
+import io.whence.commit.GroupReadResult;
 import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
 import io.whence.lookup.PartitionLookups;
@@ -31,22 +31,28 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Polls the lag of many consumer groups in one source (such as a Kafka cluster), and sums each group's lag by topic. It covers the partitions that have
- * a committed offset or are assigned to a member, and never reports an unknown lag as 0. It waits
- * for brokers and reads files, so it must not run on an event loop. Thread-safe.
+ * Polls the lag of many consumer groups in one source (such as a Kafka cluster), and sums each
+ * group's lag by topic. It covers the partitions that have a committed offset or are assigned to a
+ * member, and never reports an unknown lag as 0. It waits for brokers and reads files, so it must
+ * not run on an event loop. Thread-safe.
  */
 public final class LagSurvey {
   private static final IsolationLevel ISOLATION = IsolationLevel.READ_UNCOMMITTED;
 
   private final LogSource source;
-  private final Supplier<GroupsRead> groups;
-  private final BiFunction<Collection<String>, BrokerWait, Uni<DescribedGroups>> members;
+  private final Supplier<GroupReadResult> groupReader;
+  private final BiFunction<Collection<String>, BrokerWait, Uni<DescribedGroups>> groupDescriber;
   private final LagMonitor monitor;
   private final Supplier<PeerViews> peers;
 
   /** Creates a survey that neither describes group members nor queries other Whence nodes. */
-  public LagSurvey(LogSource source, Supplier<GroupsRead> groupReader, LagMonitor monitor) {
-    this(source, groupReader, (names, wait) -> DescribedGroups.none(), monitor, () -> PeerViews.NONE);
+  public LagSurvey(LogSource source, Supplier<GroupReadResult> groupReader, LagMonitor monitor) {
+    this(
+        source,
+        groupReader,
+        (names, wait) -> DescribedGroups.none(),
+        monitor,
+        () -> PeerViews.NONE);
   }
 
   /**
@@ -57,13 +63,13 @@ public final class LagSurvey {
    */
   public LagSurvey(
       LogSource source,
-      Supplier<GroupsRead> groupReader,
+      Supplier<GroupReadResult> groupReader,
       BiFunction<Collection<String>, BrokerWait, Uni<DescribedGroups>> groupDescriber,
       LagMonitor monitor,
       Supplier<PeerViews> peers) {
     this.source = source;
-    this.groups = groupReader;
-    this.members = groupDescriber;
+    this.groupReader = groupReader;
+    this.groupDescriber = groupDescriber;
     this.monitor = monitor;
     this.peers = peers;
   }
@@ -95,7 +101,8 @@ public final class LagSurvey {
   }
 
   /**
-   * A group's lag lookups and assigned partitions. {@code assigned} is empty if the group's members are unknown.
+   * A group's lag lookups and assigned partitions. {@code assigned} is empty if the group's members
+   * are unknown.
    */
   private record PolledGroup(
       String name, List<Lookup> lookups, Optional<Set<TopicPartition>> assigned) {
@@ -112,12 +119,14 @@ public final class LagSurvey {
   }
 
   /**
-   * Runs one poll. The committed offsets of all groups are read before any log is read. Because logs only grow, this order ensures that a valid committed offset never appears to be beyond the log end.
+   * Runs one poll. The committed offsets of all groups are read before any log is read. Because
+   * logs only grow, this order ensures that a valid committed offset never appears to be beyond the
+   * log end.
    *
    * @throws WhenceException if no group can be read, or if the poll is cancelled
    */
   public LagPollResult poll(Cancellation cancellation) {
-    GroupsRead groupsRead = groups.get();
+    GroupReadResult groupsRead = groupReader.get();
     long nowMs = monitor.nowMs();
     List<WhenceException> failures = new ArrayList<>(groupsRead.failures());
     List<PolledGroup> polledGroups = withAssignments(groupsRead.groups(), failures, cancellation);
@@ -143,7 +152,7 @@ public final class LagSurvey {
     List<String> possiblyActiveGroups =
         allGroups.stream().filter(LagSurvey::mayHaveMembers).map(Group::name).toList();
     DescribedGroups described =
-        BrokerWait.block(cancellation, wait -> members.apply(possiblyActiveGroups, wait));
+        BrokerWait.block(cancellation, wait -> groupDescriber.apply(possiblyActiveGroups, wait));
     List<PolledGroup> polledGroups = new ArrayList<>();
     for (Group group : allGroups) {
       Optional<Set<TopicPartition>> assigned = Optional.empty();
@@ -168,7 +177,8 @@ public final class LagSurvey {
   private record Results(LagMonitor.Measurement measurement, Function<Lookup, PartitionLag> lags) {}
 
   /**
-   * Runs all lookups. A poll never scans records that Whence has not indexed. If a group is far behind in an unindexed partition, the number of unread records is therefore not reported.
+   * Runs all lookups. A poll never scans records that Whence has not indexed. If a group is far
+   * behind in an unindexed partition, the number of unread records is therefore not reported.
    */
   private Uni<Results> readAll(List<Lookup> keys, long nowMs, BrokerWait wait) {
     LookupOptions options =
@@ -184,21 +194,22 @@ public final class LagSurvey {
 
   private Uni<Results> readAll(
       PartitionLookups lookups, List<Lookup> keys, LagMonitor.Measurement measurement) {
-    return readBounds(lookups, keys)
+    return prefetchBounds(lookups, keys)
         .chain(() -> read(lookups, keys, measurement))
         .chain(
             lags ->
                 source.cluster().isEmpty()
                     ? Uni.createFrom().item(lags)
-                    : readUnindexed(lookups.withoutPeers(), keys, lags, measurement))
+                    : retryUnindexedOnBrokers(lookups.withoutPeers(), keys, lags, measurement))
         .map(lags -> new Results(measurement, lags));
   }
 
   /**
    * Prefetches the log bounds of partitions that Whence has not indexed. This is much cheaper than
-   * making each group's lookup wait for them separately. This step is skipped when Whence runs as a multi-node cluster, because the other nodes return the bounds with their results.
+   * making each group's lookup wait for them separately. This step is skipped when Whence runs as a
+   * multi-node cluster, because the other nodes return the bounds with their results.
    */
-  private Uni<?> readBounds(PartitionLookups lookups, List<Lookup> keys) {
+  private Uni<?> prefetchBounds(PartitionLookups lookups, List<Lookup> keys) {
     if (source.cluster().isPresent()) {
       return Uni.createFrom().voidItem();
     }
@@ -212,7 +223,7 @@ public final class LagSurvey {
    * Retries lookups directly against the brokers if they failed because another Whence node's index
    * starts after the committed offset.
    */
-  private Uni<Function<Lookup, PartitionLag>> readUnindexed(
+  private Uni<Function<Lookup, PartitionLag>> retryUnindexedOnBrokers(
       PartitionLookups brokerLookups,
       List<Lookup> keys,
       Function<Lookup, PartitionLag> results,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param nowMs the time at which the age of the first unread record is measured, in epoch
  *     milliseconds
  * @param topicId the ID of the log's topic; null if unknown
- * @param recordsError the error that prevented fetching the first unread record; null if there was
+ * @param fetchError the error that prevented fetching the first unread record; null if there was
  *     none
  */
 public record PartitionLag(
@@ -30,7 +30,7 @@ public record PartitionLag(
     UnreadRecords unread,
     long nowMs,
     @Nullable TopicId topicId,
-    @Nullable WhenceException recordsError) {
+    @Nullable WhenceException fetchError) {
 
   /** A known lag requires a committed offset and log bounds. */
   public PartitionLag {
@@ -67,7 +67,9 @@ public record PartitionLag(
   }
 
   /**
-   * Returns the log end offset minus the committed offset. If the committed offset is below the log start offset, the log start offset is used instead. The result includes offset gaps and transaction markers. Empty if the lag is unknown.
+   * Returns the log end offset minus the committed offset. If the committed offset is below the log
+   * start offset, the log start offset is used instead. The result includes offset gaps and
+   * transaction markers. Empty if the lag is unknown.
    */
   public OptionalLong offsetLag() {
     return ifKnown(
@@ -88,10 +90,13 @@ public record PartitionLag(
 
   /** Returns whether only the offset lag is known, because Kafka denied the Fetch request. */
   public boolean lacksReadAcl() {
-    return recordsError != null && RemoteSearch.isReadDenied(recordsError);
+    return fetchError != null && RemoteSearch.isReadDenied(fetchError);
   }
 
-  /** Returns the number of unread records; empty if the lag is unknown or the records were not counted. */
+  /**
+   * Returns the number of unread records; empty if the lag is unknown or the records were not
+   * counted.
+   */
   public OptionalLong recordLag() {
     return unread.recordCount() == UnreadRecords.UNCOUNTED ? none() : ifKnown(unread.recordCount());
   }
@@ -102,9 +107,11 @@ public record PartitionLag(
   }
 
   /**
-   * Returns the time lag, which is the age of the first unread record. Returns 0 if there is no unread record or its timestamp is in the future. Returns empty if the record has no timestamp or the lag is unknown.
+   * Returns the time lag, which is the age of the first unread record. Returns 0 if there is no
+   * unread record or its timestamp is in the future. Returns empty if the record has no timestamp
+   * or the lag is unknown.
    */
-  public OptionalLong stalenessMs() {
+  public OptionalLong timeLagMs() {
     RecordStamp next = unread.first();
     if (next == null) {
       return unread.recordCount() == 0 ? ifKnown(0) : none();
@@ -114,11 +121,13 @@ public record PartitionLag(
 
   /** Returns whether the offset lag is known but the age of the first unread record is not. */
   boolean isTimeLagUnknown() {
-    return status.isKnown() && stalenessMs().isEmpty();
+    return status.isKnown() && timeLagMs().isEmpty();
   }
 
   /**
-   * Returns the time span of the unread records: their largest timestamp minus the timestamp of the first unread record. Returns 0 if there is no unread record. Returns empty if the first unread record has no timestamp or the lag is unknown.
+   * Returns the time span of the unread records: their largest timestamp minus the timestamp of the
+   * first unread record. Returns 0 if there is no unread record. Returns empty if the first unread
+   * record has no timestamp or the lag is unknown.
    */
   public OptionalLong spanMs() {
     RecordStamp next = unread.first();

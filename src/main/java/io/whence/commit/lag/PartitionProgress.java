@@ -3,11 +3,12 @@ package io.whence.commit.lag;
 import java.util.OptionalLong;
 
 /**
- * Derives a consumer group's lag trend in one partition from successive samples, using a constant amount of memory.
+ * Derives a consumer group's lag trend in one partition from successive samples, using a constant
+ * amount of memory.
  *
- * <p>Lag grows between commits and drops at each commit, so arbitrary samples are not comparable. Rates are therefore measured between
- * <i>checkpoints</i>: samples in which the committed offset has just advanced or there are no unread records.
- * Not thread-safe.
+ * <p>Lag grows between commits and drops at each commit, so arbitrary samples are not comparable.
+ * Rates are therefore measured between <i>checkpoints</i>: samples in which the committed offset
+ * has just advanced or there are no unread records. Not thread-safe.
  */
 final class PartitionProgress {
   /**
@@ -16,24 +17,30 @@ final class PartitionProgress {
    */
   static final long MIN_INTERVAL_MS = 1_000;
 
-  /** Rates are measured over a sliding window whose length is between one and two times this period. */
+  /**
+   * Rates are measured over a sliding window whose length is between one and two times this period.
+   */
   private static final long PERIOD_MS = 150_000;
 
   /**
-   * How long a consumer may go without committing before it counts as stalled. The limit is raised to twice the consumer's commit interval if that is longer. It applies only to a consumer that has already been seen to commit or catch up.
+   * How long a consumer may go without committing before it counts as stalled. The limit is raised
+   * to twice the consumer's commit interval if that is longer. It applies only to a consumer that
+   * has already been seen to commit or catch up.
    */
-  private static final long STALL_MS = 60_000;
+  private static final long STALL_TIMEOUT_MS = 60_000;
 
   /**
    * A lag no larger than the number of records produced in this interval is normal, given Kafka's
    * default auto.commit.interval.ms of 5 s.
    */
-  private static final long IN_FLIGHT_MS = 6_000;
+  private static final long NORMAL_LAG_INTERVAL_MS = 6_000;
 
   /** Lag is steady if it changes by at most this fraction of the consumed offsets. */
   private static final double STEADY_FRACTION = 0.05;
 
-  /** The start of the measurement window, which runs from {@code windowStart} to {@code checkpoint}. */
+  /**
+   * The start of the measurement window, which runs from {@code windowStart} to {@code checkpoint}.
+   */
   private Sample windowStart;
 
   private Sample nextWindowStart;
@@ -41,7 +48,7 @@ final class PartitionProgress {
   private Sample latest;
 
   /** The number of checkpoints after the first sample, up to 2. */
-  private int checkpoints;
+  private int checkpointCount;
 
   private long commitIntervalMs;
 
@@ -77,10 +84,10 @@ final class PartitionProgress {
    * Returns whether a new sample is comparable with the earlier ones. Returns false after an offset
    * rewind, a log truncation, or an out-of-range consumer's jump to the log start.
    */
-  boolean continuesWith(Sample sample) {
+  boolean isComparableWith(Sample sample) {
     if (sample.timeMs - latest.timeMs < MIN_INTERVAL_MS) {
       // A sample that is much older than the latest sample means that the clock was set back.
-      return latest.timeMs - sample.timeMs < STALL_MS;
+      return latest.timeMs - sample.timeMs < STALL_TIMEOUT_MS;
     }
     return !isRewound(sample)
         && (latest.committed >= latest.logStart || sample.committed == latest.committed);
@@ -114,19 +121,20 @@ final class PartitionProgress {
       // Restart the window, so that the stall does not lower the resumed consumer's rate.
       windowStart = sample;
       nextWindowStart = sample;
-    } else if (checkpoints < 2 || sample.timeMs - nextWindowStart.timeMs >= PERIOD_MS) {
+    } else if (checkpointCount < 2 || sample.timeMs - nextWindowStart.timeMs >= PERIOD_MS) {
       // Slide the window once per period. Also slide it at the first two checkpoints, to drop the
       // very first sample, which was not taken right after a commit.
       windowStart = nextWindowStart;
       nextWindowStart = sample;
     }
-    checkpoints = Math.min(2, checkpoints + 1);
+    checkpointCount = Math.min(2, checkpointCount + 1);
     checkpoint = sample;
   }
 
   private boolean isStalled() {
-    boolean hasMadeProgress = checkpoints > 0 || caughtUpAtMs != Long.MIN_VALUE;
-    long limitMs = hasMadeProgress ? Math.max(STALL_MS, 2 * commitIntervalMs) : MIN_INTERVAL_MS;
+    boolean hasMadeProgress = checkpointCount > 0 || caughtUpAtMs != Long.MIN_VALUE;
+    long limitMs =
+        hasMadeProgress ? Math.max(STALL_TIMEOUT_MS, 2 * commitIntervalMs) : MIN_INTERVAL_MS;
     return latest.behind && latest.timeMs - waitingSinceMs >= limitMs;
   }
 
@@ -135,7 +143,9 @@ final class PartitionProgress {
     long observedMs = latest.timeMs - windowStart.timeMs;
     if (!sample.behind) {
       return forecast(
-          observedMs == 0 && checkpoints == 0 ? LagTrend.UNKNOWN : LagTrend.STEADY, observedMs, 0);
+          observedMs == 0 && checkpointCount == 0 ? LagTrend.UNKNOWN : LagTrend.STEADY,
+          observedMs,
+          0);
     }
     if (isRewound(sample)) {
       return LagForecast.UNKNOWN;
@@ -145,14 +155,16 @@ final class PartitionProgress {
           ? LagForecast.UNKNOWN
           : forecast(LagTrend.STALLED, latest.timeMs - waitingSinceMs, -1);
     }
-    return checkpoint.timeMs == windowStart.timeMs ? LagForecast.UNKNOWN : fromRates(sample);
+    return checkpoint.timeMs == windowStart.timeMs
+        ? LagForecast.UNKNOWN
+        : forecastFromRates(sample);
   }
 
-  private LagForecast fromRates(Sample sample) {
+  private LagForecast forecastFromRates(Sample sample) {
     long windowMs = checkpoint.timeMs - windowStart.timeMs;
     double producedPerMs = (double) (checkpoint.end - windowStart.end) / (double) windowMs;
-    double normalLag = producedPerMs * IN_FLIGHT_MS;
-    boolean recentlyCaughtUp = caughtUpAtMs > latest.timeMs - STALL_MS;
+    double normalLag = producedPerMs * NORMAL_LAG_INTERVAL_MS;
+    boolean recentlyCaughtUp = caughtUpAtMs > latest.timeMs - STALL_TIMEOUT_MS;
     if (recentlyCaughtUp || (double) Math.max(windowStart.lag(), checkpoint.lag()) <= normalLag) {
       return forecast(LagTrend.STEADY, windowMs, 0);
     }
@@ -179,9 +191,11 @@ final class PartitionProgress {
 
   /**
    * Estimates the time until size-based retention deletes the record at the committed offset.
-   * Assumes a constant log length, which holds once the log has reached retention.bytes. Returns empty until the log start offset has advanced, because the log may still be smaller than retention.bytes.
+   * Assumes a constant log length, which holds once the log has reached retention.bytes. Returns
+   * empty until the log start offset has advanced, because the log may still be smaller than
+   * retention.bytes.
    */
-  OptionalLong sizeMarginMs(Sample sample) {
+  OptionalLong sizeRetentionMarginMs(Sample sample) {
     long produced = latest.end - windowStart.end;
     if (!logStartMoved || produced <= 0) {
       return OptionalLong.empty();

@@ -14,19 +14,19 @@ import java.util.function.IntFunction;
 
 /** Sums the per-partition results of one consumer lag poll by group and topic. Not thread-safe. */
 final class PollTotals {
-  private static final String OVER_BUDGET =
+  private static final String SCAN_BUDGET_EXCEEDED_MESSAGE =
       "fetching the next unread records exceeds the poll's scan-budget, so later polls continue;"
           + " if this persists, raise scan-budget or poll fewer groups";
-  static final String NO_TIMESTAMP =
+  static final String NO_TIMESTAMP_MESSAGE =
       "a group's next unread record has no timestamp or usable event time, so its time lag is unknown; 'whence lag' shows the partition";
 
   private final LagMonitor.Measurement measurement;
   private final List<TopicLag> lags = new ArrayList<>();
-  private int unknown;
-  private int unreadable;
+  private int unknownLagCount;
+  private int unreadableCount;
   private int failedGroups;
-  private String problem = "";
-  private String missingAcl = "";
+  private String firstProblem = "";
+  private String missingAclMessage = "";
 
   PollTotals(LagMonitor.Measurement measurement) {
     this.measurement = measurement;
@@ -34,14 +34,16 @@ final class PollTotals {
 
   void addFailedGroup(WhenceException failure) {
     failedGroups++;
-    report(failure.getMessage());
+    recordProblem(failure.getMessage());
   }
 
   /**
    * Adds the lag of all partitions of a group.
    *
-   * @param assigned the partitions assigned to the group's members; empty if the group's members are unknown
-   * @param results returns the lag for an index into {@code partitions}, or throws the exception with which that lookup failed
+   * @param assigned the partitions assigned to the group's members; empty if the group's members
+   *     are unknown
+   * @param results returns the lag for an index into {@code partitions}, or throws the exception
+   *     with which that lookup failed
    */
   void add(
       String group,
@@ -61,7 +63,7 @@ final class PollTotals {
     sums.forEach(
         (topic, sum) -> {
           measurement.addToHistory(group, topic, sum);
-          if (sum.partitionsKnown() > 0 || sum.partitionsUncommitted() > 0) {
+          if (sum.partitionsWithKnownLag() > 0 || sum.partitionsUncommitted() > 0) {
             int count = assigned.isPresent() ? assignedCounts.getOrDefault(topic, 0) : -1;
             lags.add(TopicLag.of(group, topic, sum, count));
           }
@@ -71,16 +73,17 @@ final class PollTotals {
   private PartitionLag lag(int index, IntFunction<PartitionLag> results) {
     try {
       PartitionLag lag = results.apply(index);
-      WhenceException error = lag.recordsError();
+      WhenceException error = lag.fetchError();
       if (error != null && lag.lacksReadAcl()) {
-        unreadable++;
-        missingAcl = missingAcl.isEmpty() ? error.getMessage() : missingAcl;
+        unreadableCount++;
+        missingAclMessage = missingAclMessage.isEmpty() ? error.getMessage() : missingAclMessage;
       } else if (error != null) {
-        unknown++;
-        report(OVER_BUDGET);
+        unknownLagCount++;
+        recordProblem(SCAN_BUDGET_EXCEEDED_MESSAGE);
       } else if (lag.isTimeLagUnknown()) {
-        unknown++;
-        report(lag.nextUnread().isPresent() ? NO_TIMESTAMP : OVER_BUDGET);
+        unknownLagCount++;
+        recordProblem(
+            lag.nextUnread().isPresent() ? NO_TIMESTAMP_MESSAGE : SCAN_BUDGET_EXCEEDED_MESSAGE);
       }
       return lag;
     } catch (RuntimeException e) {
@@ -89,23 +92,29 @@ final class PollTotals {
               || failure.reason() == ErrorReason.UNKNOWN_PARTITION)) {
         return PartitionLag.none(LagStatus.UNKNOWN_PARTITION, Optional.empty());
       }
-      unknown++;
-      report(String.valueOf(e.getMessage()));
+      unknownLagCount++;
+      recordProblem(String.valueOf(e.getMessage()));
       return PartitionLag.none(LagStatus.FAILED, Optional.empty());
     }
   }
 
-  private void report(String cause) {
-    if (problem.isEmpty()) {
-      problem = cause;
+  private void recordProblem(String cause) {
+    if (firstProblem.isEmpty()) {
+      firstProblem = cause;
     }
   }
 
   /**
-   * Returns the totals. A missing ACL is reported only if there is no other problem, because an operator may have withheld the ACL deliberately, and the message would then permanently hide other problems.
+   * Returns the totals. A missing ACL is reported only if there is no other problem, because an
+   * operator may have withheld the ACL deliberately, and the message would then permanently hide
+   * other problems.
    */
   LagPollResult result() {
     return new LagPollResult(
-        lags, unknown, unreadable, failedGroups, problem.isEmpty() ? missingAcl : problem);
+        lags,
+        unknownLagCount,
+        unreadableCount,
+        failedGroups,
+        firstProblem.isEmpty() ? missingAclMessage : firstProblem);
   }
 }

@@ -20,16 +20,18 @@ record Retention(boolean mayCompact, long maxAgeMs, boolean limitsSize) {
     if (config.isEmpty()) {
       return UNKNOWN;
     }
-    String policy = config.getOrDefault("cleanup.policy", "delete"); // Unset for topics that Whence itself stores.
+    String policy =
+        config.getOrDefault(
+            "cleanup.policy", "delete"); // Unset for topics that Whence itself stores.
     List<String> policies = Splitter.on(',').trimResults().splitToList(policy);
     boolean deletes = policies.contains("delete");
     return new Retention(
         policies.contains("compact"),
-        deletes ? number(config, "retention.ms") : -1,
-        deletes && number(config, "retention.bytes") >= 0);
+        deletes ? parseLongSetting(config, "retention.ms") : -1,
+        deletes && parseLongSetting(config, "retention.bytes") >= 0);
   }
 
-  private static long number(Map<String, String> config, String key) {
+  private static long parseLongSetting(Map<String, String> config, String key) {
     Long value = Longs.tryParse(config.getOrDefault(key, ""));
     return value == null ? -1 : value;
   }
@@ -38,7 +40,7 @@ record Retention(boolean mayCompact, long maxAgeMs, boolean limitsSize) {
    * Returns the time until a record reaches {@code retention.ms}. The record may be deleted later
    * than that, because Kafka keeps a segment until its newest record has expired.
    */
-  OptionalLong ageMarginMs(long ageMs) {
+  OptionalLong timeUntilExpiryMs(long ageMs) {
     return maxAgeMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, maxAgeMs - ageMs));
   }
 }

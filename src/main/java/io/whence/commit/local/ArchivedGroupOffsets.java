@@ -47,7 +47,10 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
   private final LogSource source;
   private final Map<Integer, Contents> contentsByPartition = new ConcurrentHashMap<>();
 
-  /** Determines which offsets partitions may be missing from the archive. Null until all archived partitions have been read. */
+  /**
+   * Determines which offsets partitions may be missing from the archive. Null until all archived
+   * partitions have been read.
+   */
   private volatile @Nullable OffsetsCoverage coverage;
 
   /**
@@ -78,7 +81,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       return new Contents(
           OffsetsReplay.read(
               log.get(),
-              StoredCommits.nameOf(partition),
+              StoredCommits.partitionName(partition),
               (request, responseTimeMs, position) -> {},
               Cancellation.NONE),
           null);
@@ -217,7 +220,8 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
 
   @Override
   public OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
-    // The expiry time is known only if the commit record contains it. Other offsets expire according to the broker's
+    // The expiry time is known only if the commit record contains it. Other offsets expire
+    // according to the broker's
     // retention setting, which is not stored in the log directories.
     return offset.explicitExpiryMs();
   }
@@ -234,7 +238,10 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
         .orElse(List.of());
   }
 
-  /** Scans an offsets partition for a group's commits to one topic partition. Commits that compaction has removed are not found. Not thread-safe. */
+  /**
+   * Scans an offsets partition for a group's commits to one topic partition. Commits that
+   * compaction has removed are not found. Not thread-safe.
+   */
   private static final class CommitHistory {
     private final LogSnapshot log;
     private final OffsetsKey targetKey;

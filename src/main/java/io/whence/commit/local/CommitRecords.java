@@ -21,26 +21,28 @@ final class CommitRecords {
   /** An upper bound on a record's size, excluding its strings. */
   private static final long FIXED_BYTES = 150;
 
-  private static final long MAX_UTF8_BYTES = 3;
+  private static final long MAX_UTF8_BYTES_PER_CHAR = 3;
 
   private CommitRecords() {}
 
   /**
-   * Rejects a request whose record batch could exceed the size limit, before the batch is allocated. The estimate counts the group ID, the writer (the committing client's name) and the request ID once per record, because every record contains them.
+   * Rejects a request whose record batch could exceed the size limit, before the batch is
+   * allocated. The estimate counts the group ID, the writer (the committing client's name) and the
+   * request ID once per record, because every record contains them.
    *
    * @throws WhenceException with {@code RECORD_TOO_LARGE} if the batch could be too large
    */
-  static void requireSize(CommitRequest request, CommitValidation validation) {
+  static void requireWithinBatchLimit(CommitRequest request, CommitValidation validation) {
     long bytesPerRecord =
         FIXED_BYTES
-            + MAX_UTF8_BYTES * (request.group().length() + request.writer().length())
-            + MAX_UTF8_BYTES * request.requestId().length();
+            + MAX_UTF8_BYTES_PER_CHAR * (request.group().length() + request.writer().length())
+            + MAX_UTF8_BYTES_PER_CHAR * request.requestId().length();
     long bytes = 0;
     for (CommitValidation.Write write : validation.writes()) {
       bytes +=
           bytesPerRecord
               + write.partition().topic().length()
-              + MAX_UTF8_BYTES * write.committed().metadata().length();
+              + MAX_UTF8_BYTES_PER_CHAR * write.committed().metadata().length();
     }
     if (bytes > OffsetsTopic.LARGEST_BATCH_BYTES) {
       throw WhenceException.of(
@@ -58,7 +60,8 @@ final class CommitRecords {
   }
 
   /** Returns one offset record for each write, in order. */
-  static List<SourceRecord> of(CommitRequest request, CommitValidation validation, long nowMs) {
+  static List<SourceRecord> offsetRecords(
+      CommitRequest request, CommitValidation validation, long nowMs) {
     List<SourceRecord> records = new ArrayList<>(validation.writes().size() + 1);
     Keys keys = new Keys(request.group());
     for (CommitValidation.Write write : validation.writes()) {
@@ -66,11 +69,11 @@ final class CommitRecords {
       byte[] value =
           new OffsetValue(
                   committed.nextOffset(),
-                  committed.epoch(),
+                  committed.storedLeaderEpoch(),
                   committed.metadata(),
                   committed.commitTimeMs(),
                   -1,
-                  committed.id())
+                  committed.storedTopicId())
               .toBytes();
       records.add(
           new SourceRecord(

@@ -35,7 +35,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group offsets of the embedded source (Whence's built-in log store). They are stored in that source's {@code __consumer_offsets} topic, which is created on the first commit. All offsets are held in memory; the log is read at startup and when a client requests an offset's commit history. Thread-safe.
+ * The group offsets of the embedded source (Whence's built-in log store). They are stored in that
+ * source's {@code __consumer_offsets} topic, which is created on the first commit. All offsets are
+ * held in memory; the log is read at startup and when a client requests an offset's commit history.
+ * Thread-safe.
  */
 public final class EmbeddedGroupOffsets implements GroupOffsets {
   private static final int EXPIRY_BATCH_SIZE = 1_000;
@@ -44,7 +47,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   private final WritableLogSource source;
   private final GroupOptions options;
   private final ExpiryRule expiry;
-  private final RequestTable.Capacity capacity;
+  private final RequestTable.Capacity requestIdCapacity;
 
   /** The size of each partition's sealed (non-active) segments after its last compaction. */
   private final Map<Integer, Long> compactedBytes = new ConcurrentHashMap<>();
@@ -56,7 +59,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     this.source = source;
     this.options = options;
     this.expiry = new ExpiryRule(options.retention());
-    this.capacity = new RequestTable.Capacity(options.maxRequests());
+    this.requestIdCapacity = new RequestTable.Capacity(options.maxRequests());
   }
 
   /**
@@ -84,7 +87,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   }
 
   private OffsetsPartition read(InternalTopic topic, int partitionId) {
-    RequestTable requests = new RequestTable(options.requestWindow().toMillis(), capacity);
+    RequestTable requests = new RequestTable(options.requestWindow().toMillis(), requestIdCapacity);
     return OffsetsPartition.open(topic, partitionId, requests, options.clock().millis());
   }
 
@@ -143,7 +146,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       return OffsetsPartition.dryRun(request, prechecks, nowMs);
     }
     List<OffsetsPartition> currentPartitions = ensureCreated();
-    if (!request.requestId().isEmpty() && capacity.isFull()) {
+    if (!request.requestId().isEmpty() && requestIdCapacity.isFull()) {
       currentPartitions.forEach(partition -> partition.evictExpiredRequests(nowMs));
     }
     return partitionOf(request.group(), currentPartitions).commit(request, prechecks, nowMs);
@@ -197,7 +200,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       partition.evictExpiredRequests(nowMs);
       Deque<String> groupNames = new ArrayDeque<>();
       for (Group group : partition.groups()) {
-        if (!expiry.expired(group, nowMs).isEmpty()) {
+        if (!expiry.expiredPartitions(group, nowMs).isEmpty()) {
           groupNames.add(group.name());
         }
       }
@@ -215,7 +218,9 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
    * Blocks on file I/O and may take a long time.
    *
    * @return the number of removed records
-   * @throws IOException if a partition could not be compacted. That partition is left unchanged, and the other partitions are still compacted. Later failures are attached to the first failure as suppressed exceptions.
+   * @throws IOException if a partition could not be compacted. That partition is left unchanged,
+   *     and the other partitions are still compacted. Later failures are attached to the first
+   *     failure as suppressed exceptions.
    */
   public long compact() throws IOException {
     long removed = 0;
@@ -224,7 +229,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       try {
         removed += compact(partition);
       } catch (IOException | WhenceException e) {
-        failure = addFailure(failure, partition.number(), e);
+        failure = addFailure(failure, partition.partitionId(), e);
       }
     }
     if (failure != null) {
@@ -238,14 +243,15 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       return 0;
     }
     long removed = partition.compact(options);
-    compactedBytes.put(partition.number(), sealedBytes(partition));
+    compactedBytes.put(partition.partitionId(), sealedBytes(partition));
     return removed;
   }
 
   private static IOException addFailure(
       @Nullable IOException first, int partition, Exception failure) {
     IOException wrapped =
-        new IOException(StoredCommits.nameOf(partition) + ": " + failure.getMessage(), failure);
+        new IOException(
+            StoredCommits.partitionName(partition) + ": " + failure.getMessage(), failure);
     if (first == null) {
       return wrapped;
     }
@@ -259,7 +265,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
 
   private boolean isWorthCompacting(OffsetsPartition partition) {
     long sealed = sealedBytes(partition);
-    return sealed > 2 * compactedBytes.getOrDefault(partition.number(), 0L);
+    return sealed > 2 * compactedBytes.getOrDefault(partition.partitionId(), 0L);
   }
 
   private static long sealedBytes(OffsetsPartition partition) {
@@ -284,9 +290,12 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       for (Group group : partition.groups()) {
         groups++;
         offsetCount += group.offsetCount();
-        expiringSoonCount += expiry.expired(group, nowMs + GroupOffsetCounts.SOON_MS).size();
+        expiringSoonCount +=
+            expiry
+                .expiredPartitions(group, nowMs + GroupOffsetCounts.EXPIRING_SOON_WINDOW_MS)
+                .size();
       }
     }
-    return new GroupOffsetCounts(groups, offsetCount, expiringSoonCount, capacity.used());
+    return new GroupOffsetCounts(groups, offsetCount, expiringSoonCount, requestIdCapacity.used());
   }
 }

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Kafka's offset expiry rules. An offset expires when the retention period has passed since its last commit. In a group that uses the classic protocol, all offsets expire together when the retention period has passed since the last member left.
- * Retention does not apply while a group has members. Immutable.
+ * Kafka's offset expiry rules. An offset expires when the retention period has passed since its
+ * last commit. In a group that uses the classic protocol, all offsets expire together when the
+ * retention period has passed since the last member left. Retention does not apply while a group
+ * has members. Immutable.
  */
 record ExpiryRule(Duration retention) {
   /**
@@ -35,7 +37,7 @@ record ExpiryRule(Duration retention) {
     return expiresAtMs < startMs ? OptionalLong.empty() : OptionalLong.of(expiresAtMs);
   }
 
-  List<TopicPartition> expired(Group group, long nowMs) {
+  List<TopicPartition> expiredPartitions(Group group, long nowMs) {
     List<TopicPartition> expired = new ArrayList<>();
     group.forEach(
         (topic, partition, offset) -> {

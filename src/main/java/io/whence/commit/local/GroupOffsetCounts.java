@@ -5,10 +5,11 @@ package io.whence.commit.local;
  *
  * @param groups the number of groups that have offsets
  * @param offsets the number of committed offsets
- * @param expiringSoon the number of offsets that expire within a day unless they are committed again
+ * @param expiringSoon the number of offsets that expire within a day unless they are committed
+ *     again
  * @param requests the number of commit request IDs retained for deduplication
  */
 public record GroupOffsetCounts(long groups, long offsets, long expiringSoon, long requests) {
   /** The time window for {@code expiringSoon}: one day. */
-  static final long SOON_MS = 86_400_000;
+  static final long EXPIRING_SOON_WINDOW_MS = 86_400_000;
 }

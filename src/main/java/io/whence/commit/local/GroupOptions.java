@@ -8,7 +8,8 @@ import java.time.InstantSource;
  *
  * @param retention how long an offset is kept after its last commit, or after the last member
  *     leaves its group
- * @param historyLimit how many recent changes of each committed offset are kept as history; more may remain until the log is compacted
+ * @param historyLimit how many recent changes of each committed offset are kept as history; more
+ *     may remain until the log is compacted
  * @param requestWindow how long a request ID is retained for deduplication
  * @param maxRequests the maximum number of retained request IDs
  * @param metadataMaxChars the maximum length of commit metadata, in UTF-16 characters

@@ -4,7 +4,7 @@ import io.whence.commit.format.ChangeNote;
 import io.whence.commit.format.OffsetsKey;
 import io.whence.commit.format.StoredCommits;
 import io.whence.log.LogSnapshot;
-import io.whence.log.segment.RecordKeeper;
+import io.whence.log.segment.RecordRetentionFilter;
 import io.whence.model.Cancellation;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>all records of other types
  * </ul>
  *
- * <p>A <i>position</i> is a record's offset in this partition. A <i>renewal</i> is a commit that updates only the commit time, and does not count as a change. Not thread-safe.
+ * <p>A <i>position</i> is a record's offset in this partition. A <i>renewal</i> is a commit that
+ * updates only the commit time, and does not count as a change. Not thread-safe.
  */
-final class OffsetsCompaction implements RecordKeeper {
+final class OffsetsCompaction implements RecordRetentionFilter {
   /** How long a tombstone is kept for readers of the log, like Kafka's delete.retention.ms. */
-  static final long TOMBSTONE_MS = 86_400_000;
+  static final long TOMBSTONE_RETENTION_MS = 86_400_000;
 
   private static final int MIN_HISTORY = 1;
 
@@ -37,8 +38,8 @@ final class OffsetsCompaction implements RecordKeeper {
   private static final int RESPONSE_RETENTION_FACTOR = 2;
 
   private final int historyLimit;
-  private final long requestsSinceMs;
-  private final long tombstonesSinceMs;
+  private final long responseCutoffMs;
+  private final long tombstoneCutoffMs;
 
   /**
    * The end of the scanned range. Later records are always kept, because each may be the latest
@@ -51,36 +52,36 @@ final class OffsetsCompaction implements RecordKeeper {
   /** The records of one key. */
   private final class KeyHistory {
     /** A ring buffer of the positions of the latest changes. */
-    private final long[] changes;
+    private final long[] changePositions;
 
     private int changeCount;
     private long lastPosition;
-    private boolean removed;
+    private boolean endsWithTombstone;
 
     KeyHistory(int limit) {
-      changes = new long[limit];
+      changePositions = new long[limit];
     }
 
     void add(long position, boolean tombstone, boolean renewal) {
       lastPosition = position;
-      removed = tombstone;
+      endsWithTombstone = tombstone;
       if (tombstone) {
         changeCount = 0;
       } else if (!renewal) {
-        changes[changeCount++ % changes.length] = position;
+        changePositions[changeCount++ % changePositions.length] = position;
       }
     }
 
     boolean keeps(long position, long timestampMs) {
-      if (removed) {
-        return position == lastPosition && timestampMs >= tombstonesSinceMs;
+      if (endsWithTombstone) {
+        return position == lastPosition && timestampMs >= tombstoneCutoffMs;
       }
-      return position == lastPosition || isChange(position);
+      return position == lastPosition || isRecentChange(position);
     }
 
-    private boolean isChange(long position) {
-      for (int i = 0; i < Math.min(changeCount, changes.length); i++) {
-        if (changes[i] == position) {
+    private boolean isRecentChange(long position) {
+      for (int i = 0; i < Math.min(changeCount, changePositions.length); i++) {
+        if (changePositions[i] == position) {
           return true;
         }
       }
@@ -92,8 +93,8 @@ final class OffsetsCompaction implements RecordKeeper {
       int historyLimit, long responseCutoffMs, long tombstoneCutoffMs, long endOffset) {
     this.endOffset = endOffset;
     this.historyLimit = Math.max(historyLimit, MIN_HISTORY);
-    this.requestsSinceMs = responseCutoffMs;
-    this.tombstonesSinceMs = tombstoneCutoffMs;
+    this.responseCutoffMs = responseCutoffMs;
+    this.tombstoneCutoffMs = tombstoneCutoffMs;
   }
 
   /**
@@ -108,7 +109,7 @@ final class OffsetsCompaction implements RecordKeeper {
         new OffsetsCompaction(
             historyLimit,
             nowMs - RESPONSE_RETENTION_FACTOR * requestWindowMs,
-            nowMs - TOMBSTONE_MS,
+            nowMs - TOMBSTONE_RETENTION_MS,
             log.highWatermark());
     log.readAll(
         log.logStartOffset(), (batch, record) -> compaction.track(record), Cancellation.NONE);
@@ -140,7 +141,7 @@ final class OffsetsCompaction implements RecordKeeper {
   }
 
   @Override
-  public boolean keeps(RecordBatch batch, RecordCursor record) {
+  public boolean shouldRetain(RecordBatch batch, RecordCursor record) {
     if (record.offset() >= endOffset) {
       return true;
     }
@@ -149,6 +150,6 @@ final class OffsetsCompaction implements RecordKeeper {
       KeyHistory history = histories.get(offset);
       return history == null || history.keeps(record.offset(), record.timestampMs());
     }
-    return !(key instanceof OffsetsKey.Request) || record.timestampMs() >= requestsSinceMs;
+    return !(key instanceof OffsetsKey.Request) || record.timestampMs() >= responseCutoffMs;
   }
 }

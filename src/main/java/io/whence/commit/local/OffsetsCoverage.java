@@ -11,16 +11,16 @@ import java.util.stream.IntStream;
  * Determines whether a group could be stored in a {@code __consumer_offsets} partition that is
  * missing from an archive (a copy of a broker's log directories).
  *
- * <p>Kafka assigns a group to a partition by the hash of the group ID modulo the partition count, but an archive
- * only provides a lower bound of that count. This class therefore considers every count that is
- * consistent with the partitions in which the archived groups were found. Immutable.
+ * <p>Kafka assigns a group to a partition by the hash of the group ID modulo the partition count,
+ * but an archive only provides a lower bound of that count. This class therefore considers every
+ * count that is consistent with the partitions in which the archived groups were found. Immutable.
  */
 final class OffsetsCoverage {
-  private static final int MAX_UNSEEN_PARTITIONS = 1_000;
+  private static final int MAX_EXTRA_PARTITIONS = 1_000;
 
-  private final Set<Integer> present;
-  private final List<Integer> possibleCounts;
-  private final OptionalInt firstGap;
+  private final Set<Integer> archivedPartitions;
+  private final List<Integer> possiblePartitionCounts;
+  private final OptionalInt firstMissingPartition;
 
   /**
    * Creates an instance.
@@ -29,13 +29,15 @@ final class OffsetsCoverage {
    * @param groups the group IDs in each archived partition
    */
   OffsetsCoverage(int minPartitionCount, Map<Integer, Set<String>> groups) {
-    present = Set.copyOf(groups.keySet());
-    firstGap =
-        IntStream.range(0, minPartitionCount).filter(partition -> !groups.containsKey(partition)).findFirst();
-    possibleCounts =
-        firstGap.isEmpty() && isConsistent(minPartitionCount, groups)
+    archivedPartitions = Set.copyOf(groups.keySet());
+    firstMissingPartition =
+        IntStream.range(0, minPartitionCount)
+            .filter(partition -> !groups.containsKey(partition))
+            .findFirst();
+    possiblePartitionCounts =
+        firstMissingPartition.isEmpty() && isConsistent(minPartitionCount, groups)
             ? List.of()
-            : IntStream.rangeClosed(minPartitionCount, minPartitionCount + MAX_UNSEEN_PARTITIONS)
+            : IntStream.rangeClosed(minPartitionCount, minPartitionCount + MAX_EXTRA_PARTITIONS)
                 .filter(count -> isConsistent(count, groups))
                 .boxed()
                 .toList();
@@ -53,17 +55,17 @@ final class OffsetsCoverage {
   }
 
   boolean isComplete() {
-    return firstGap.isEmpty() && possibleCounts.isEmpty();
+    return firstMissingPartition.isEmpty() && possiblePartitionCounts.isEmpty();
   }
 
   /** Returns an absent partition that could store the group, if there is one. */
   OptionalInt absentPartitionFor(String group) {
-    if (possibleCounts.isEmpty()) {
-      return firstGap;
+    if (possiblePartitionCounts.isEmpty()) {
+      return firstMissingPartition;
     }
-    return possibleCounts.stream()
+    return possiblePartitionCounts.stream()
         .mapToInt(count -> OffsetsTopic.partitionFor(group, count))
-        .filter(partition -> !present.contains(partition))
+        .filter(partition -> !archivedPartitions.contains(partition))
         .findFirst();
   }
 }

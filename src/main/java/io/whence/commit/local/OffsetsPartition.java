@@ -36,12 +36,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the consumer groups that are stored in one {@code __consumer_offsets} partition. Each change is validated against all earlier writes and appended to the log under a single lock. Once changes are durable, they are published (made visible to readers) and acknowledged in the order in which they were written. Readers take no lock. Thread-safe.
+ * Manages the consumer groups that are stored in one {@code __consumer_offsets} partition. Each
+ * change is validated against all earlier writes and appended to the log under a single lock. Once
+ * changes are durable, they are published (made visible to readers) and acknowledged in the order
+ * in which they were written. Readers take no lock. Thread-safe.
  */
 final class OffsetsPartition {
   private final Object lock = new Object();
   private final InternalTopic topic;
-  private final int number;
+  private final int partitionId;
 
   /** The groups by name, reflecting only durable changes. */
   private final Map<String, Group> groups;
@@ -63,7 +66,7 @@ final class OffsetsPartition {
       RequestTable requests,
       @Nullable WhenceException loadFailure) {
     this.topic = topic;
-    this.number = partitionId;
+    this.partitionId = partitionId;
     this.groups = new ConcurrentHashMap<>(groups);
     this.pending = new PendingCommits(nextOffset);
     this.requests = requests;
@@ -74,13 +77,14 @@ final class OffsetsPartition {
    * Loads a partition. If its log is unreadable or malformed, the partition still opens and fails
    * every request with that error, so that other partitions are unaffected.
    */
-  static OffsetsPartition open(InternalTopic topic, int partitionId, RequestTable requests, long nowMs) {
+  static OffsetsPartition open(
+      InternalTopic topic, int partitionId, RequestTable requests, long nowMs) {
     LogSnapshot log = topic.snapshot(partitionId);
     try {
       Map<String, Group> groups =
           OffsetsReplay.read(
               log,
-              StoredCommits.nameOf(partitionId),
+              StoredCommits.partitionName(partitionId),
               (request, responseTimeMs, responseOffset) ->
                   requests.addStored(
                       RequestKey.of(request.group(), request.requestId()),
@@ -102,7 +106,7 @@ final class OffsetsPartition {
     return Optional.ofNullable(loadFailure)
         .map(
             failure ->
-                StoredCommits.nameOf(number)
+                StoredCommits.partitionName(partitionId)
                     + ": could not load group offsets: "
                     + failure.getMessage());
   }
@@ -124,11 +128,11 @@ final class OffsetsPartition {
   }
 
   LogSnapshot log() {
-    return topic.snapshot(number);
+    return topic.snapshot(partitionId);
   }
 
-  int number() {
-    return number;
+  int partitionId() {
+    return partitionId;
   }
 
   /** Validates a request as if the group had no committed offsets, and writes nothing. */
@@ -155,18 +159,19 @@ final class OffsetsPartition {
         requests.requireCapacity(nowMs);
         return validateAndWrite(request, prechecks, nowMs, key);
       }
-      Optional<CommitReply> reply = earlierRequest.get().pending();
+      Optional<CommitReply> reply = earlierRequest.get().pendingReply();
       if (reply.isPresent()) {
         earlierRequest.get().requireFingerprint(fingerprint, request.group(), request.requestId());
         return new CommitReply(reply.get().results(), true, reply.get().durable());
       }
-      responseOffset = earlierRequest.get().position();
+      responseOffset = earlierRequest.get().responseOffset();
     }
     return replayStoredResponse(request, fingerprint, responseOffset);
   }
 
   /** Responds to a retried request with the original response, which is read from the log. */
-  private CommitReply replayStoredResponse(CommitRequest request, long fingerprint, long responseOffset) {
+  private CommitReply replayStoredResponse(
+      CommitRequest request, long fingerprint, long responseOffset) {
     StoredResponse response = StoredCommits.responseAt(log(), responseOffset);
     if (response.fingerprint() != fingerprint) {
       throw CommitFailures.requestIdReused(request.group(), request.requestId());
@@ -177,7 +182,7 @@ final class OffsetsPartition {
   @GuardedBy("lock")
   private CommitReply validateAndWrite(
       CommitRequest request, List<EntryPrecheck> prechecks, long nowMs, @Nullable RequestKey key) {
-    Group before = latest(request.group());
+    Group before = groupIncludingPendingWrites(request.group());
     CommitValidation validation =
         CommitValidation.of(request, prechecks, before, nowMs, pending.nextOffset());
     if (request.dryRun() || (validation.writes().isEmpty() && key == null)) {
@@ -185,13 +190,14 @@ final class OffsetsPartition {
       return new CommitReply(validation.results(), false, pending.whenAllDurable());
     }
     pending.requireCapacity();
-    CommitRecords.requireSize(request, validation);
+    CommitRecords.requireWithinBatchLimit(request, validation);
     long fingerprint = key == null ? 0 : StoredResponse.fingerprintOf(request);
-    List<SourceRecord> records = CommitRecords.of(request, validation, nowMs);
+    List<SourceRecord> records = CommitRecords.offsetRecords(request, validation, nowMs);
     if (key != null) {
       records.add(CommitRecords.responseRecord(request, validation, fingerprint, nowMs));
     }
-    List<Group> updatedGroups = validation.writes().isEmpty() ? List.of() : List.of(validation.after());
+    List<Group> updatedGroups =
+        validation.writes().isEmpty() ? List.of() : List.of(validation.after());
     PendingCommits.Batch batch = pending.add(records.size(), updatedGroups, key);
     CommitReply reply = new CommitReply(validation.results(), false, batch.durable());
     if (key != null) {
@@ -202,7 +208,7 @@ final class OffsetsPartition {
   }
 
   @GuardedBy("lock")
-  private Group latest(String name) {
+  private Group groupIncludingPendingWrites(String name) {
     return pending.find(name).orElseGet(() -> groups.getOrDefault(name, Group.empty(name)));
   }
 
@@ -214,7 +220,8 @@ final class OffsetsPartition {
                 ErrorReason.INTERNAL, "could not write the commit; check the server log"));
     try {
       appendResult =
-          topic.append(number, new AppendBatch(records, CompressionCodec.NONE), batch.baseOffset());
+          topic.append(
+              partitionId, new AppendBatch(records, CompressionCodec.NONE), batch.baseOffset());
     } catch (RuntimeException e) {
       appendResult = CompletableFuture.failedFuture(e);
     } finally {
@@ -244,9 +251,9 @@ final class OffsetsPartition {
   private void publish(long endOffset) {
     List<PendingCommits.Batch> durable;
     synchronized (lock) {
-      durable = pending.takeDurable(endOffset);
+      durable = pending.removeDurable(endOffset);
       for (PendingCommits.Batch batch : durable) {
-        batch.after().forEach(this::publish);
+        batch.updatedGroups().forEach(this::publish);
         RequestKey request = batch.request();
         if (request != null) {
           requests.markDurable(request);
@@ -267,7 +274,7 @@ final class OffsetsPartition {
   private void failPending(PendingCommits.Batch failed, Throwable failure) {
     List<PendingCommits.Batch> discarded;
     synchronized (lock) {
-      discarded = pending.takeFailed(failed, topic.snapshot(number).highWatermark());
+      discarded = pending.removeFailedAndLater(failed, topic.snapshot(partitionId).highWatermark());
       for (PendingCommits.Batch batch : discarded) {
         RequestKey request = batch.request();
         if (request != null) {
@@ -275,7 +282,7 @@ final class OffsetsPartition {
         }
       }
     }
-    RuntimeException reason = CommitFailures.reasonOf(failure);
+    RuntimeException reason = CommitFailures.toClientError(failure);
     discarded.forEach(batch -> batch.durable().completeExceptionally(reason));
   }
 
@@ -284,14 +291,17 @@ final class OffsetsPartition {
       String group, List<TopicPartition> partitions, long nowMs) {
     requireReadable();
     synchronized (lock) {
-      Group before = latest(group);
+      Group before = groupIncludingPendingWrites(group);
       List<DeletedOffset> deleted = new ArrayList<>();
       for (TopicPartition partition : partitions) {
         long offset = before.offset(partition).map(CommittedOffset::nextOffset).orElse(-1L);
         deleted.add(new DeletedOffset(partition, offset));
       }
       List<TopicPartition> partitionsWithOffset =
-          deleted.stream().filter(d -> d.before() >= 0).map(DeletedOffset::partition).toList();
+          deleted.stream()
+              .filter(d -> d.previousOffset() >= 0)
+              .map(DeletedOffset::partition)
+              .toList();
       return remove(List.of(new Removal(before, partitionsWithOffset)), nowMs)
           .thenApply(ignored -> List.copyOf(deleted));
     }
@@ -301,7 +311,7 @@ final class OffsetsPartition {
   CompletionStage<Integer> deleteGroup(String group, long nowMs) {
     requireReadable();
     synchronized (lock) {
-      Group before = latest(group);
+      Group before = groupIncludingPendingWrites(group);
       if (before.isEmpty()) {
         // A pending deletion may have emptied the group. That deletion must be durable before the
         // group is reported as unknown.
@@ -318,20 +328,22 @@ final class OffsetsPartition {
   }
 
   /**
-   * Removes expired offsets. Expiry is checked again under the lock, so an offset that a pending commit has just updated is not removed.
+   * Removes expired offsets. Expiry is checked again under the lock, so an offset that a pending
+   * commit has just updated is not removed.
    *
    * @param groupNames the groups to check; each group is removed from the queue once it is fully
    *     processed
    * @param limit the maximum number of offsets to remove
    * @return the number of removed offsets, once the removal is durable
    */
-  CompletionStage<Integer> expire(ExpiryRule rule, Deque<String> groupNames, int limit, long nowMs) {
+  CompletionStage<Integer> expire(
+      ExpiryRule rule, Deque<String> groupNames, int limit, long nowMs) {
     synchronized (lock) {
       List<Removal> removals = new ArrayList<>();
       int count = 0;
       while (!groupNames.isEmpty() && count < limit) {
-        Group group = latest(groupNames.element());
-        List<TopicPartition> expired = rule.expired(group, nowMs);
+        Group group = groupIncludingPendingWrites(groupNames.element());
+        List<TopicPartition> expired = rule.expiredPartitions(group, nowMs);
         List<TopicPartition> selected = expired.subList(0, Math.min(expired.size(), limit - count));
         removals.add(new Removal(group, selected));
         count += selected.size();
@@ -345,7 +357,7 @@ final class OffsetsPartition {
   }
 
   /** The offsets to remove from a group's current state. */
-  private record Removal(Group before, List<TopicPartition> partitions) {}
+  private record Removal(Group group, List<TopicPartition> partitions) {}
 
   @GuardedBy("lock")
   private CompletionStage<Void> remove(List<Removal> removals, long nowMs) {
@@ -353,8 +365,8 @@ final class OffsetsPartition {
     List<Group> updatedGroups = new ArrayList<>();
     for (Removal removal : removals) {
       if (!removal.partitions().isEmpty()) {
-        records.addAll(CommitRecords.tombstones(removal.before(), removal.partitions(), nowMs));
-        updatedGroups.add(removal.before().without(removal.partitions()));
+        records.addAll(CommitRecords.tombstones(removal.group(), removal.partitions(), nowMs));
+        updatedGroups.add(removal.group().without(removal.partitions()));
       }
     }
     if (records.isEmpty()) {
@@ -374,7 +386,7 @@ final class OffsetsPartition {
             options.historyLimit(),
             options.requestWindow().toMillis(),
             options.clock().millis());
-    return topic.compact(number, compaction);
+    return topic.compact(partitionId, compaction);
   }
 
   void evictExpiredRequests(long nowMs) {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The batches that have been written to one offsets partition but are not yet known to be durable,
- * in log order. A commit is validated against this pending state, so the commit depends on the earlier pending commits and fails if any of them fails. Guarded by the partition's lock.
+ * in log order. A commit is validated against this pending state, so the commit depends on the
+ * earlier pending commits and fails if any of them fails. Guarded by the partition's lock.
  */
 final class PendingCommits {
   /** Bounds memory use when the disk stalls. */
@@ -26,7 +27,7 @@ final class PendingCommits {
   private final Deque<Batch> batches = new ArrayDeque<>();
 
   /** The latest state of each group that has a pending batch. */
-  private final Map<String, Group> latest = new HashMap<>();
+  private final Map<String, Group> latestGroupStates = new HashMap<>();
 
   private long nextOffset;
 
@@ -34,14 +35,15 @@ final class PendingCommits {
    * A pending batch.
    *
    * @param endOffset the offset after its last record
-   * @param after the new state of each group that the batch changes
-   * @param request the commit request whose response is stored in the batch for deduplication; null if there is none
+   * @param updatedGroups the new state of each group that the batch changes
+   * @param request the commit request whose response is stored in the batch for deduplication; null
+   *     if there is none
    * @param durable completes when the batch is durable and its changes are visible to readers
    */
   record Batch(
       long baseOffset,
       long endOffset,
-      List<Group> after,
+      List<Group> updatedGroups,
       @Nullable RequestKey request,
       CompletableFuture<Void> durable) {}
 
@@ -57,7 +59,7 @@ final class PendingCommits {
 
   /** Returns a group's pending state, if it has one. */
   Optional<Group> find(String group) {
-    return Optional.ofNullable(latest.get(group));
+    return Optional.ofNullable(latestGroupStates.get(group));
   }
 
   /** Fails with {@code OVERLOADED} if too many records are waiting for fsync. */
@@ -72,10 +74,15 @@ final class PendingCommits {
 
   Batch add(int recordCount, List<Group> updatedGroups, @Nullable RequestKey request) {
     Batch batch =
-        new Batch(nextOffset, nextOffset + recordCount, updatedGroups, request, new CompletableFuture<>());
+        new Batch(
+            nextOffset,
+            nextOffset + recordCount,
+            updatedGroups,
+            request,
+            new CompletableFuture<>());
     batches.add(batch);
     nextOffset = batch.endOffset();
-    updatedGroups.forEach(group -> latest.put(group.name(), group));
+    updatedGroups.forEach(group -> latestGroupStates.put(group.name(), group));
     return batch;
   }
 
@@ -87,14 +94,14 @@ final class PendingCommits {
 
   /** Removes and returns the batches that are now durable, in order. */
   @SuppressWarnings("ReferenceEquality") // A later batch may hold an equal but distinct Group.
-  List<Batch> takeDurable(long endOffset) {
+  List<Batch> removeDurable(long endOffset) {
     List<Batch> removed = new ArrayList<>();
     while (!batches.isEmpty() && batches.peekFirst().endOffset() <= endOffset) {
       Batch batch = batches.removeFirst();
       removed.add(batch);
-      for (Group group : batch.after()) {
-        if (latest.get(group.name()) == group) {
-          latest.remove(group.name());
+      for (Group group : batch.updatedGroups()) {
+        if (latestGroupStates.get(group.name()) == group) {
+          latestGroupStates.remove(group.name());
         }
       }
     }
@@ -102,11 +109,13 @@ final class PendingCommits {
   }
 
   /**
-   * Removes and returns a failed batch and all later ones. If an earlier failure has already removed the batch, this method removes nothing, because newer batches may have reused the failed batch's offsets.
+   * Removes and returns a failed batch and all later ones. If an earlier failure has already
+   * removed the batch, this method removes nothing, because newer batches may have reused the
+   * failed batch's offsets.
    *
    * @param durableEnd the end of the durable log
    */
-  List<Batch> takeFailed(Batch failed, long durableEnd) {
+  List<Batch> removeFailedAndLater(Batch failed, long durableEnd) {
     List<Batch> removed = new ArrayList<>();
     if (!batches.contains(failed)) {
       return removed;
@@ -118,8 +127,10 @@ final class PendingCommits {
         removed.add(batch);
       }
     }
-    latest.clear();
-    batches.forEach(batch -> batch.after().forEach(group -> latest.put(group.name(), group)));
+    latestGroupStates.clear();
+    batches.forEach(
+        batch ->
+            batch.updatedGroups().forEach(group -> latestGroupStates.put(group.name(), group)));
     nextOffset = batches.isEmpty() ? durableEnd : batches.peekLast().endOffset();
     return removed;
   }

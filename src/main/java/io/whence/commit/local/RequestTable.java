@@ -11,16 +11,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the IDs of recent commit requests in one {@code __consumer_offsets} partition, oldest first, so that retries can be deduplicated. No entry is
- * evicted before its deduplication window ends; new requests are rejected when the limit is
- * reached. Guarded by the partition's lock.
+ * Remembers the IDs of recent commit requests in one {@code __consumer_offsets} partition, oldest
+ * first, so that retries can be deduplicated. No entry is evicted before its deduplication window
+ * ends; new requests are rejected when the limit is reached. Guarded by the partition's lock.
  */
 final class RequestTable {
   private final long windowMs;
   private final Capacity capacity;
-  private final Map<RequestKey, Entry> byAge = new LinkedHashMap<>();
+  private final Map<RequestKey, Entry> entriesOldestFirst = new LinkedHashMap<>();
 
-  /** The limit on the total number of entries, shared by the tables of all partitions. Thread-safe. */
+  /**
+   * The limit on the total number of entries, shared by the tables of all partitions. Thread-safe.
+   */
   static final class Capacity {
     private final int limit;
     private final AtomicInteger used = new AtomicInteger();
@@ -41,28 +43,34 @@ final class RequestTable {
   static final class Entry {
     private long respondedMs;
     private final long fingerprint;
-    private long position;
-    private @Nullable CommitReply pending;
+    private long responseOffset;
+    private @Nullable CommitReply pendingReply;
 
     private Entry(
-        long respondedMs, long fingerprint, long responseOffset, @Nullable CommitReply pendingReply) {
+        long respondedMs,
+        long fingerprint,
+        long responseOffset,
+        @Nullable CommitReply pendingReply) {
       this.respondedMs = respondedMs;
       this.fingerprint = fingerprint;
-      this.position = responseOffset;
-      this.pending = pendingReply;
+      this.responseOffset = responseOffset;
+      this.pendingReply = pendingReply;
     }
 
     /** Returns the response if it is not yet durable. */
-    Optional<CommitReply> pending() {
-      return Optional.ofNullable(pending);
+    Optional<CommitReply> pendingReply() {
+      return Optional.ofNullable(pendingReply);
     }
 
     /** Returns the offset of the record that stores the response. */
-    long position() {
-      return position;
+    long responseOffset() {
+      return responseOffset;
     }
 
-    /** Fails if the ID was used for a different request, as detected by comparing fingerprints (hashes of the request contents). Valid only while the entry is pending. */
+    /**
+     * Fails if the ID was used for a different request, as detected by comparing fingerprints
+     * (hashes of the request contents). Valid only while the entry is pending.
+     */
     void requireFingerprint(long expected, String group, String requestId) {
       if (fingerprint != expected) {
         throw CommitFailures.requestIdReused(group, requestId);
@@ -77,7 +85,7 @@ final class RequestTable {
 
   Optional<Entry> find(RequestKey key, long nowMs) {
     evictExpired(nowMs);
-    return Optional.ofNullable(byAge.get(key));
+    return Optional.ofNullable(entriesOldestFirst.get(key));
   }
 
   /** Fails with {@code OVERLOADED} if the limit is reached. */
@@ -89,7 +97,8 @@ final class RequestTable {
   }
 
   /** Adds a request whose response is not yet durable. */
-  void addPending(RequestKey key, long nowMs, long fingerprint, long responseOffset, CommitReply reply) {
+  void addPending(
+      RequestKey key, long nowMs, long fingerprint, long responseOffset, CommitReply reply) {
     put(key, new Entry(nowMs, fingerprint, responseOffset, reply));
   }
 
@@ -101,34 +110,34 @@ final class RequestTable {
   }
 
   private void put(RequestKey key, Entry entry) {
-    if (byAge.put(key, entry) == null) {
+    if (entriesOldestFirst.put(key, entry) == null) {
       capacity.used.incrementAndGet();
     }
   }
 
   /** Records that the response is durable. */
   void markDurable(RequestKey key) {
-    Entry entry = byAge.get(key);
+    Entry entry = entriesOldestFirst.get(key);
     if (entry != null) {
-      entry.pending = null;
+      entry.pendingReply = null;
     }
   }
 
   /** Removes a request whose write failed. */
   void remove(RequestKey key) {
-    if (byAge.remove(key) != null) {
+    if (entriesOldestFirst.remove(key) != null) {
       capacity.used.decrementAndGet();
     }
   }
 
   void evictExpired(long nowMs) {
-    Iterator<Entry> oldestFirst = byAge.values().iterator();
+    Iterator<Entry> oldestFirst = entriesOldestFirst.values().iterator();
     while (oldestFirst.hasNext()) {
       Entry entry = oldestFirst.next();
       // If the clock was set back, an entry can have a time in the future. Cap that time, so that
       // the entry does not block the eviction of the entries after it.
       entry.respondedMs = Math.min(entry.respondedMs, nowMs);
-      if (entry.pending != null || nowMs - entry.respondedMs < windowMs) {
+      if (entry.pendingReply != null || nowMs - entry.respondedMs < windowMs) {
         return;
       }
       oldestFirst.remove();

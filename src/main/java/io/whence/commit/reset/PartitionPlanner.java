@@ -22,14 +22,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the target offset of each partition in one offset reset. A topic's ID is read before the topic's logs. If the topic is recreated between the two reads, the plan therefore contains the old ID and is rejected when it is applied. Not thread-safe.
+ * Computes the target offset of each partition in one offset reset. A topic's ID is read before the
+ * topic's logs. If the topic is recreated between the two reads, the plan therefore contains the
+ * old ID and is rejected when it is applied. Not thread-safe.
  */
 final class PartitionPlanner {
   private final ResetRequest request;
   private final PartitionReads reads;
   private final Function<TopicPartition, PartitionAccess> logs;
 
-  private final TargetFinder targets;
+  private final TargetFinder targetFinder;
 
   private final long nowMs;
 
@@ -43,23 +45,23 @@ final class PartitionPlanner {
     this.reads = reads;
     this.logs = logs;
 
-    this.targets = targetFinder;
+    this.targetFinder = targetFinder;
 
     this.nowMs = nowMs;
   }
 
-  PlannedReset plan(TopicPartition partition, PartitionFaults exceptionHandler) {
+  PlannedReset plan(TopicPartition partition, PlanningExceptionHandler exceptionHandler) {
     CommittedOffset committedOffset = request.group().offset(partition).orElse(null);
-    ResetStart start = new ResetStart(partition, null, committedOffset);
+    PreResetState start = new PreResetState(partition, null, committedOffset);
     if (request.skipsStreamsTopic(partition.topic())) {
       return PlannedReset.skip(start, null, "Kafka Streams internal topic", List.of());
     }
     try {
       TopicInfo topic = reads.info(partition.topic());
-      start = new ResetStart(partition, topic.id(), committedOffset);
-      return planned(start, logs.apply(partition));
+      start = new PreResetState(partition, topic.id(), committedOffset);
+      return planPartition(start, logs.apply(partition));
     } catch (WhenceException e) {
-      return notPlanned(start, e);
+      return skipOrFail(start, e);
     } catch (ResponsePending e) {
       throw e;
     } catch (RuntimeException e) {
@@ -67,7 +69,7 @@ final class PartitionPlanner {
     }
   }
 
-  private PlannedReset notPlanned(ResetStart start, WhenceException failure) {
+  private PlannedReset skipOrFail(PreResetState start, WhenceException failure) {
     return switch (failure.reason()) {
       case DEADLINE_EXCEEDED -> throw failure;
       case UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
@@ -79,20 +81,26 @@ final class PartitionPlanner {
   }
 
   /**
-   * Returns whether a partition that Whence cannot find may nevertheless exist, in which case skipping it would leave the group partly reset. The partition may exist if Whence is configured to exclude the topic, or if the group has a committed offset for the partition. Kafka deletes committed offsets together with their topic, so such an offset suggests that Whence has not discovered the partition yet.
+   * Returns whether a partition that Whence cannot find may nevertheless exist, in which case
+   * skipping it would leave the group partly reset. The partition may exist if Whence is configured
+   * to exclude the topic, or if the group has a committed offset for the partition. Kafka deletes
+   * committed offsets together with their topic, so such an offset suggests that Whence has not
+   * discovered the partition yet.
    */
-  private boolean mayExist(ResetStart start, WhenceException failure) {
+  private boolean mayExist(PreResetState start, WhenceException failure) {
     return ExcludedTopic.isCauseOf(failure)
-        || (reads.source().isFollower() && start.stored() != null);
+        || (reads.source().isFollower() && start.storedOffset() != null);
   }
 
   /**
-   * Checks a reset that copies offsets from a group in another source (such as another Kafka cluster). Returns an error if that group has an offset for the partition but the other source is configured to exclude the topic.
+   * Checks a reset that copies offsets from a group in another source (such as another Kafka
+   * cluster). Returns an error if that group has an offset for the partition but the other source
+   * is configured to exclude the topic.
    */
-  private Optional<WhenceException> excludedAtOrigin(TopicPartition partition) {
+  private Optional<WhenceException> excludedInOtherSource(TopicPartition partition) {
     return request.target() instanceof ResetTarget.OfSourceGroup other
             && other.group().offset(partition).isPresent()
-        ? ExcludedTopic.find(other.source(), other.original(partition).topic())
+        ? ExcludedTopic.find(other.source(), other.originalPartition(partition).topic())
         : Optional.empty();
   }
 
@@ -111,19 +119,19 @@ final class PartitionPlanner {
         : "the partition no longer exists";
   }
 
-  private PlannedReset planned(ResetStart start, PartitionAccess partition) {
+  private PlannedReset planPartition(PreResetState start, PartitionAccess partition) {
     LogView log = partition.view();
     LogBounds bounds = log.bounds();
-    TargetOffset target = targets.find(start, log);
+    TargetOffset target = targetFinder.find(start, log);
     List<String> warnings = new ArrayList<>(target.warnings());
-    startWarning(start, bounds).ifPresent(warnings::add);
+    committedOffsetWarning(start, bounds).ifPresent(warnings::add);
     if (target.kind() == TargetOffset.Kind.NONE) {
-      return excludedAtOrigin(start.partition())
+      return excludedInOtherSource(start.partition())
           .map(error -> PlannedReset.failed(start, error))
           .orElseGet(() -> PlannedReset.skip(start, bounds, target.reason(), warnings));
     }
     compactionWarning(partition.compactionCheckAgeMs()).ifPresent(warnings::add);
-    return withEffect(start, log, target, warnings);
+    return buildPlannedReset(start, log, target, warnings);
   }
 
   private static Optional<String> compactionWarning(long checkAgeMs) {
@@ -138,8 +146,8 @@ final class PartitionPlanner {
         "records that compaction removed " + period + " may still be shown and counted");
   }
 
-  private PlannedReset withEffect(
-      ResetStart start, LogView log, TargetOffset target, List<String> warnings) {
+  private PlannedReset buildPlannedReset(
+      PreResetState start, LogView log, TargetOffset target, List<String> warnings) {
     RecordStamp record = null;
     ResetEffect effect = null;
     try {
@@ -153,9 +161,10 @@ final class PartitionPlanner {
       if (!RemoteSearch.isUnavailable(e)) {
         throw e;
       }
-      warnings.add("the number of records that this reset skips or replays is unknown: " + e.getMessage());
+      warnings.add(
+          "the number of records that this reset skips or replays is unknown: " + e.getMessage());
     }
-    futureWarning(record).ifPresent(warnings::add);
+    futureTimestampWarning(record).ifPresent(warnings::add);
 
     if (request.movesStreamsTopic(start.partition().topic())
         && outcome(target, start) != PlanOutcome.UNCHANGED) {
@@ -172,7 +181,7 @@ final class PartitionPlanner {
         null);
   }
 
-  private static PlanOutcome outcome(TargetOffset target, ResetStart start) {
+  private static PlanOutcome outcome(TargetOffset target, PreResetState start) {
     // A fallback offset (a substitute for a target that does not exist) normally needs the
     // client's approval, but no approval is needed if it equals the committed offset.
     if (start.committed().filter(current -> current.nextOffset() == target.offset()).isPresent()) {
@@ -181,8 +190,8 @@ final class PartitionPlanner {
     return target.kind() == TargetOffset.Kind.FALLBACK ? PlanOutcome.FALLBACK : PlanOutcome.MOVE;
   }
 
-  private static Optional<String> startWarning(ResetStart start, LogBounds bounds) {
-    CommittedOffset committedOffset = start.stored();
+  private static Optional<String> committedOffsetWarning(PreResetState start, LogBounds bounds) {
+    CommittedOffset committedOffset = start.storedOffset();
     if (committedOffset == null) {
       return Optional.empty();
     }
@@ -202,7 +211,7 @@ final class PartitionPlanner {
         : Optional.empty();
   }
 
-  private Optional<String> futureWarning(@Nullable RecordStamp record) {
+  private Optional<String> futureTimestampWarning(@Nullable RecordStamp record) {
     return record == null || record.timestampMs() <= nowMs
         ? Optional.empty()
         : Optional.of(

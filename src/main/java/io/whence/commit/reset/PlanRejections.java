@@ -21,7 +21,7 @@ final class PlanRejections {
         failed.partition() + " could not be planned: " + failed.reason() + "; create a new plan");
   }
 
-  static WhenceException notAccepted(ResetPlan plan, List<PlannedReset> fallbacks) {
+  static WhenceException fallbackNotAccepted(ResetPlan plan, List<PlannedReset> fallbacks) {
     PlannedReset first = fallbacks.get(0);
     String others = fallbacks.size() == 1 ? "" : " and " + (fallbacks.size() - 1) + " more";
     return rejection(
@@ -60,8 +60,12 @@ final class PlanRejections {
     };
   }
 
-  /** Creates the error for a reset that changed only some partitions. This can happen when the offsets are committed without a transaction. */
-  static WhenceException partial(long appliedCount, PlannedReset failed, WhenceException failure) {
+  /**
+   * Creates the error for a reset that changed only some partitions. This can happen when the
+   * offsets are committed without a transaction.
+   */
+  static WhenceException partiallyApplied(
+      long appliedCount, PlannedReset failed, WhenceException failure) {
     return withMessageSuffix(
         withMetadata(failure, "applied_count", appliedCount),
         "; the reset failed at "

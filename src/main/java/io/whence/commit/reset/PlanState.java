@@ -90,7 +90,7 @@ final class PlanState {
         && rejection.reason() == ErrorReason.PLAN_OUTDATED);
   }
 
-  private static boolean isOutcomeUnknownAfter(Throwable failure) {
+  private static boolean hasUnknownOutcome(Throwable failure) {
     return !(Failures.unwrap(failure) instanceof WhenceException error)
         || error.isOutcomeUnknown()
         || error.reason() == ErrorReason.INTERNAL;
@@ -100,14 +100,15 @@ final class PlanState {
       Supplier<CompletionStage<List<AppliedReset>>> applyPlan,
       CompletableFuture<List<AppliedReset>> attempt) {
     try {
-      applyPlan.get()
+      applyPlan
+          .get()
           .whenComplete(
               (result, failure) -> {
                 if (failure == null) {
                   attempt.complete(result);
                 } else {
                   // The flag must be set first, because completing the future allows a retry.
-                  maybeApplied |= isOutcomeUnknownAfter(failure);
+                  maybeApplied |= hasUnknownOutcome(failure);
                   attempt.completeExceptionally(failure);
                 }
               });

@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param start the partition, with its topic ID and committed offset at planning time
  * @param bounds the log start and end offsets; null if the log was not read
  * @param planned the offset to commit; null for {@code SKIP} and {@code FAILED}
- * @param effect how many records the reset skips or replays; null if no offset is planned or the group had no committed offset
+ * @param effect how many records the reset skips or replays; null if no offset is planned or the
+ *     group had no committed offset
  * @param reason a human-readable explanation
  * @param warnings messages that the user should review before applying the plan
  * @param error the planning error; null unless the outcome is {@code FAILED}
  */
 public record PlannedReset(
-    ResetStart start,
+    PreResetState start,
     PlanOutcome outcome,
     @Nullable LogBounds bounds,
     @Nullable PlannedOffset planned,
@@ -40,11 +41,11 @@ public record PlannedReset(
   }
 
   static PlannedReset skip(
-      ResetStart start, @Nullable LogBounds bounds, String reason, List<String> warnings) {
+      PreResetState start, @Nullable LogBounds bounds, String reason, List<String> warnings) {
     return new PlannedReset(start, PlanOutcome.SKIP, bounds, null, null, reason, warnings, null);
   }
 
-  static PlannedReset failed(ResetStart start, WhenceException error) {
+  static PlannedReset failed(PreResetState start, WhenceException error) {
     return new PlannedReset(
         start, PlanOutcome.FAILED, null, null, null, error.getMessage(), List.of(), error);
   }
@@ -59,8 +60,8 @@ public record PlannedReset(
   }
 
   /**
-   * Returns the timestamp of the record at the planned offset minus the timestamp of the group's next unread record. Returns empty if either record is missing
-   * or has no timestamp.
+   * Returns the timestamp of the record at the planned offset minus the timestamp of the group's
+   * next unread record. Returns empty if either record is missing or has no timestamp.
    */
   public OptionalLong timeDistanceMs() {
     RecordStamp from = effect == null ? null : effect.nextUnread();

@@ -41,9 +41,11 @@ public final class ResetApplier {
    * result and ignores {@code decision}. After an attempt with an unknown outcome, a retry succeeds
    * if all planned offsets are committed.
    *
-   * @param decision which fallback offsets (substitutes for targets that do not exist) the client accepts
+   * @param decision which fallback offsets (substitutes for targets that do not exist) the client
+   *     accepts
    * @param writer the client name to record in the offsets' commit history
-   * @param offsets the offset store of the source (such as a Kafka cluster) that the plan was created for
+   * @param offsets the offset store of the source (such as a Kafka cluster) that the plan was
+   *     created for
    * @return the changed offsets, sorted by topic and partition; fails if the commit is rejected,
    *     for example with {@code PLAN_OUTDATED}, or if its outcome is unknown
    * @throws WhenceException {@code UNKNOWN_PLAN}, {@code PLAN_INCOMPLETE} or {@code
@@ -60,7 +62,7 @@ public final class ResetApplier {
     if (earlierAttempt.isPresent()) {
       return earlierAttempt.get();
     }
-    List<PlannedReset> included = included(state.plan(), decision);
+    List<PlannedReset> included = partitionsToCommit(state.plan(), decision);
     return state.applyOnce(
         () ->
             commit(state, included, writer, offsets, cancellation)
@@ -71,8 +73,11 @@ public final class ResetApplier {
                     }));
   }
 
-  /** Returns the partitions to commit, including those whose offset does not change, because the commit must verify that their offsets are still the same. */
-  private static List<PlannedReset> included(ResetPlan plan, FallbackDecision decision) {
+  /**
+   * Returns the partitions to commit, including those whose offset does not change, because the
+   * commit must verify that their offsets are still the same.
+   */
+  private static List<PlannedReset> partitionsToCommit(ResetPlan plan, FallbackDecision decision) {
     List<PlannedReset> included = new ArrayList<>(plan.partitions().size());
     List<PlannedReset> unacceptedFallbacks = new ArrayList<>();
     for (PlannedReset planned : plan.partitions()) {
@@ -85,7 +90,7 @@ public final class ResetApplier {
       }
     }
     if (!unacceptedFallbacks.isEmpty() && decision.choice() == FallbackChoice.REFUSE) {
-      throw PlanRejections.notAccepted(plan, unacceptedFallbacks);
+      throw PlanRejections.fallbackNotAccepted(plan, unacceptedFallbacks);
     }
     return included;
   }
@@ -105,7 +110,7 @@ public final class ResetApplier {
         offsets.commit(
             new CommitRequest(
                 plan.group(),
-                included.stream().map(ResetApplier::entry).toList(),
+                included.stream().map(ResetApplier::commitEntry).toList(),
                 plan.id(),
                 true,
                 changesNothing,
@@ -144,15 +149,17 @@ public final class ResetApplier {
    * Builds the commit entry for a partition. An unchanged partition also gets an entry, so that it
    * is checked atomically with the others; only its commit time changes.
    */
-  private static CommitEntry entry(PlannedReset planned) {
-    ResetStart start = planned.start();
+  private static CommitEntry commitEntry(PlannedReset planned) {
+    PreResetState start = planned.start();
     Optional<CommittedOffset> before = start.committed();
     boolean change = isChange(planned);
     PlannedOffset target = Objects.requireNonNull(planned.planned());
     return new CommitEntry(
         planned.partition(),
         target.offset(),
-        change ? target.leaderEpoch() : before.map(CommittedOffset::epoch).orElse(NO_EPOCH),
+        change
+            ? target.leaderEpoch()
+            : before.map(CommittedOffset::storedLeaderEpoch).orElse(NO_EPOCH),
         change ? "" : before.map(CommittedOffset::metadata).orElse(""),
         before.<Expected>map(Expected.Change::new).orElse(Expected.NOTHING),
         // Reuse the writer epoch (a fencing token) of the commit that is being replaced, so that
@@ -175,13 +182,14 @@ public final class ResetApplier {
         long applied = countApplied(included, results);
         throw applied == 0
             ? PlanRejections.outdated(state, included.get(i), result, failure.get())
-            : PlanRejections.partial(applied, included.get(i), failure.get());
+            : PlanRejections.partiallyApplied(applied, included.get(i), failure.get());
       }
     }
   }
 
   /**
-   * Counts the offsets that the commit changed. An atomic commit can be partly applied only when it is sent to Kafka without a transaction.
+   * Counts the offsets that the commit changed. An atomic commit can be partly applied only when it
+   * is sent to Kafka without a transaction.
    */
   private static long countApplied(List<PlannedReset> included, List<CommitResult> results) {
     return IntStream.range(0, included.size())
@@ -210,7 +218,8 @@ public final class ResetApplier {
     for (PlannedReset planned : included) {
       if (isChange(planned)) {
         long plannedOffset = Objects.requireNonNull(planned.planned()).offset();
-        // Report the planned offset if the committed offset has since been deleted or cannot be read.
+        // Report the planned offset if the committed offset has since been deleted or cannot be
+        // read.
         long after =
             group
                 .flatMap(currentGroup -> currentGroup.offset(planned.partition()))

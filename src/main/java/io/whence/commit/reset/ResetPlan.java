@@ -25,7 +25,10 @@ public record ResetPlan(
     wholeTopics = Set.copyOf(wholeTopics);
   }
 
-  /** Returns the number of partitions that each topic in {@link #wholeTopics} had when the plan was created. */
+  /**
+   * Returns the number of partitions that each topic in {@link #wholeTopics} had when the plan was
+   * created.
+   */
   Map<String, Integer> partitionCounts() {
     return partitions.stream()
         .map(reset -> reset.partition().topic())

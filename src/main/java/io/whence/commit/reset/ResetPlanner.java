@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans consumer group offset resets without changing any offsets. A failure in one partition does not affect the planning of the others. The planner reads files, so it
- * must not run on an event loop. Thread-safe.
+ * Plans consumer group offset resets without changing any offsets. A failure in one partition does
+ * not affect the planning of the others. The planner reads files, so it must not run on an event
+ * loop. Thread-safe.
  */
 public final class ResetPlanner {
   private static final int MAX_RESTARTS = 2;
@@ -36,36 +37,39 @@ public final class ResetPlanner {
       LogSource source,
       ScanLimits limits,
       BrokerWait wait,
-      PartitionFaults exceptionHandler) {
+      PlanningExceptionHandler exceptionHandler) {
     return plan(request, source, limits, wait, exceptionHandler, PeerViews.NONE);
   }
 
   /**
-   * Plans a reset and emits one result per partition, in request order. The caller must refresh the topics' metadata from the brokers immediately before this call.
+   * Plans a reset and emits one result per partition, in request order. The caller must refresh the
+   * topics' metadata from the brokers immediately before this call.
    */
   public Uni<List<PlannedReset>> plan(
       ResetRequest request,
       LogSource source,
       ScanLimits limits,
       BrokerWait wait,
-      PartitionFaults exceptionHandler,
+      PlanningExceptionHandler exceptionHandler,
       PeerViews peers) {
     LookupOptions options = new LookupOptions(request.isolation(), limits, peers, wait);
     Supplier<Uni<List<PlannedReset>>> attempt =
-        () -> attempt(request, PartitionLookups.onCachedMetadata(source, options), exceptionHandler);
+        () ->
+            attempt(request, PartitionLookups.onCachedMetadata(source, options), exceptionHandler);
     Uni<List<PlannedReset>> plans = attempt.get();
     // If another Whence node fails during planning, start again. Continuing on another replica
     // would mix data from different log snapshots.
     for (int i = 0; i < MAX_RESTARTS; i++) {
       plans =
           plans.chain(
-              planned -> peers.restartIfLost() ? attempt.get() : Uni.createFrom().item(planned));
+              planned ->
+                  peers.resetIfSnapshotLost() ? attempt.get() : Uni.createFrom().item(planned));
     }
     return plans;
   }
 
   private Uni<List<PlannedReset>> attempt(
-      ResetRequest request, PartitionLookups lookups, PartitionFaults exceptionHandler) {
+      ResetRequest request, PartitionLookups lookups, PlanningExceptionHandler exceptionHandler) {
     LogSource source = lookups.reads().source();
     // Always fetch the log end offset from the partition leader. If Whence's local replica is
     // lagging, relying on it could reset the group to an offset before the real log end.
@@ -82,7 +86,7 @@ public final class ResetPlanner {
               // The offsets are copied from a group in another source (such as a mirrored cluster).
               // Take that source's snapshot after the snapshots of the target logs, so that it
               // contains every record that has been mirrored into the target logs.
-              return SourceGroupFinder.open(
+              return GroupOffsetTranslator.open(
                       request, source, other, lookups.forOtherSource(other.source()))
                   .chain(finder -> planAll(request, lookups, logs::of, finder, exceptionHandler));
             });
@@ -103,8 +107,8 @@ public final class ResetPlanner {
       ResetRequest request,
       PartitionLookups lookups,
       Function<TopicPartition, PartitionAccess> logs,
-      @Nullable SourceGroupFinder sourceGroup,
-      PartitionFaults exceptionHandler) {
+      @Nullable GroupOffsetTranslator sourceGroup,
+      PlanningExceptionHandler exceptionHandler) {
     PartitionPlanner planner =
         new PartitionPlanner(
             request,

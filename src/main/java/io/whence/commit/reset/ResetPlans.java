@@ -43,7 +43,10 @@ public final class ResetPlans {
     return store(source, group, partitions, Set.of());
   }
 
-  /** Stores a plan under a new ID. The plan becomes outdated if the partition count of any topic in {@code wholeTopics} changes. */
+  /**
+   * Stores a plan under a new ID. The plan becomes outdated if the partition count of any topic in
+   * {@code wholeTopics} changes.
+   */
   public ResetPlan store(
       String source, String group, List<PlannedReset> partitions, Set<String> wholeTopics) {
     synchronized (lock) {
@@ -67,7 +70,7 @@ public final class ResetPlans {
     synchronized (lock) {
       if (plans.putIfAbsent(plan.id(), new PlanState(plan)) == null) {
         partitionCount += plan.partitions().size();
-        dropOldest(clock.millis());
+        evictOldest(clock.millis());
       }
     }
   }
@@ -104,7 +107,10 @@ public final class ResetPlans {
     }
   }
 
-  /** Renews a plan's lifetime, so that a client that did not receive the response to its apply request can retry and get the result. */
+  /**
+   * Renews a plan's lifetime, so that a client that did not receive the response to its apply
+   * request can retry and get the result.
+   */
   void renew(String id) {
     synchronized (lock) {
       PlanState state = plans.remove(id);
@@ -116,7 +122,7 @@ public final class ResetPlans {
   }
 
   @GuardedBy("lock")
-  private void dropOldest(long nowMs) {
+  private void evictOldest(long nowMs) {
     Iterator<PlanState> oldestFirst = plans.values().iterator();
     while (plans.size() > 1) {
       PlanState oldest = oldestFirst.next();

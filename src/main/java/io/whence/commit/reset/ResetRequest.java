@@ -23,8 +23,9 @@ public record ResetRequest(
     ResetTarget target,
     IsolationLevel isolation) {
   /**
-   * Matches the suffixes of the repartition and foreign-key join topics of Kafka Streams. With the classic group protocol, such a topic can be recognized only by its name. Changelog topics are omitted
-   * because Streams commits no offsets for them.
+   * Matches the suffixes of the repartition and foreign-key join topics of Kafka Streams. With the
+   * classic group protocol, such a topic can be recognized only by its name. Changelog topics are
+   * omitted because Streams commits no offsets for them.
    */
   private static final Pattern STREAMS_TOPIC =
       Pattern.compile(
@@ -49,7 +50,9 @@ public record ResetRequest(
   /**
    * Returns whether the reset would rewind or advance an internal topic of the group's Kafka
    * Streams application. When the application replays its input, it writes the same records to the
-   * internal topic again, so rewinding that topic as well would make the application process those records twice. Copying a group's offsets from another source (such as a mirrored cluster) is safe, because the group resumes at the same records.
+   * internal topic again, so rewinding that topic as well would make the application process those
+   * records twice. Copying a group's offsets from another source (such as a mirrored cluster) is
+   * safe, because the group resumes at the same records.
    */
   boolean movesStreamsTopic(String topic) {
     return !(target instanceof ResetTarget.Current || target instanceof ResetTarget.OfSourceGroup)

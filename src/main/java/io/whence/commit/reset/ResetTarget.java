@@ -32,9 +32,9 @@ public sealed interface ResetTarget {
   record OfGroup(Group group) implements ResetTarget {}
 
   /**
-   * The position of a group in another source, such as a Kafka cluster whose topics are mirrored to this one. The position is translated by timestamp. The target is the first
-   * record at or after the smallest timestamp among the records that the group has not consumed in
-   * the other source.
+   * The position of a group in another source, such as a Kafka cluster whose topics are mirrored to
+   * this one. The position is translated by timestamp. The target is the first record at or after
+   * the smallest timestamp among the records that the group has not consumed in the other source.
    *
    * @param group a snapshot of the group in the other source, with each topic renamed to its mirror
    *     topic
@@ -52,7 +52,7 @@ public sealed interface ResetTarget {
     }
 
     /** Returns the partition of the other source that is mirrored to the given partition. */
-    TopicPartition original(TopicPartition mirror) {
+    TopicPartition originalPartition(TopicPartition mirror) {
       return new TopicPartition(
           originalTopics.getOrDefault(mirror.topic(), mirror.topic()), mirror.partition());
     }

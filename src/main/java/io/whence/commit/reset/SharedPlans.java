@@ -8,11 +8,13 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Publishes and looks up offset reset plans through the state that the nodes of a Whence cluster share, so that a plan created on one node can be applied on another. A standalone server has no shared state and uses only its local plans. Each RPC creates its own instance. Immutable.
+ * Publishes and looks up offset reset plans through the state that the nodes of a Whence cluster
+ * share, so that a plan created on one node can be applied on another. A standalone server has no
+ * shared state and uses only its local plans. Each RPC creates its own instance. Immutable.
  */
 public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerWait brokerWait) {
   private static final Logger LOG = Logger.getLogger("io.whence");
-  private static final String KIND = "plan";
+  private static final String ENTRY_TYPE = "plan";
 
   public Uni<Void> publish(ResetPlan plan) {
     return put(new StoredPlan(plan, Optional.empty()), plan.expiresAtMs());
@@ -28,7 +30,7 @@ public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerW
     }
     return state
         .get()
-        .get(KIND, id, brokerWait)
+        .get(ENTRY_TYPE, id, brokerWait)
         .map(bytes -> bytes.map(StoredPlan::parse).orElseGet(() -> findLocal(id)))
         .invoke(stored -> local.storeIfAbsent(stored.plan()));
   }
@@ -54,7 +56,8 @@ public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerW
     return state
         .map(
             shared ->
-                shared.put(KIND, stored.plan().id(), stored.toBytes(), expiresAtMs, brokerWait))
+                shared.put(
+                    ENTRY_TYPE, stored.plan().id(), stored.toBytes(), expiresAtMs, brokerWait))
         .orElse(Uni.createFrom().voidItem());
   }
 }

@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An offset reset plan in the form in which the nodes of a Whence cluster share it. The serialized form omits the fields that are only shown to the user and are not needed to apply the plan: the log bounds, the effects of the reset and the warnings. See docs/storage-formats.md
- * for the layout.
+ * An offset reset plan in the form in which the nodes of a Whence cluster share it. The serialized
+ * form omits the fields that are only shown to the user and are not needed to apply the plan: the
+ * log bounds, the effects of the reset and the warnings. See docs/storage-formats.md for the
+ * layout.
  *
  * @param applied the result, once the plan has been applied
  */
@@ -52,7 +54,7 @@ public record StoredPlan(ResetPlan plan, Optional<List<AppliedReset>> applied) {
   private static void writePlanned(PlannedReset reset, BytesWriter out) {
     CommitCodec.writePartition(reset.partition(), out);
     out.writeNullable(reset.start().topicId(), CommitCodec::writeTopicId)
-        .writeNullable(reset.start().stored(), CommitCodec::writeOffset)
+        .writeNullable(reset.start().storedOffset(), CommitCodec::writeOffset)
         .writeCompactString(reset.outcome().name())
         .writeNullable(reset.planned(), StoredPlan::writeTarget)
         .writeCompactString(reset.reason())
@@ -61,7 +63,7 @@ public record StoredPlan(ResetPlan plan, Optional<List<AppliedReset>> applied) {
 
   private static PlannedReset readPlanned(BytesReader in) {
     return new PlannedReset(
-        new ResetStart(
+        new PreResetState(
             CommitCodec.readPartition(in),
             in.readNullable(CommitCodec::readTopicId),
             in.readNullable(CommitCodec::readOffset)),

@@ -13,22 +13,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the target of a consumer group offset reset to an offset in each partition. If the target does not exist and
- * the nearest valid offset is used instead, the result is marked as a fallback offset. Immutable.
+ * Resolves the target of a consumer group offset reset to an offset in each partition. If the
+ * target does not exist and the nearest valid offset is used instead, the result is marked as a
+ * fallback offset. Immutable.
  */
 final class TargetFinder {
   private final ResetTarget target;
-  private final @Nullable SourceGroupFinder sourceGroup;
+  private final @Nullable GroupOffsetTranslator translator;
 
   /**
    * Creates a finder. {@code translator} is null unless the target is a group in another source.
    */
-  TargetFinder(ResetTarget target, @Nullable SourceGroupFinder translator) {
+  TargetFinder(ResetTarget target, @Nullable GroupOffsetTranslator translator) {
     this.target = target;
-    this.sourceGroup = translator;
+    this.translator = translator;
   }
 
-  TargetOffset find(ResetStart state, LogView log) {
+  TargetOffset find(PreResetState state, LogView log) {
     LogBounds bounds = log.bounds();
     if (target instanceof ResetTarget.AtOrAfter time) {
       return atOrAfter(time.targetTimestampMs(), log);
@@ -41,15 +42,15 @@ final class TargetFinder {
     } else if (target instanceof ResetTarget.Offset fixedOffset) {
       return clampToBounds(bounds, fixedOffset.offset(), "offset " + fixedOffset.offset());
     } else if (target instanceof ResetTarget.ShiftBy shift) {
-      return shifted(shift.distance(), state, bounds);
+      return shiftCommittedOffset(shift.distance(), state, bounds);
     } else if (target instanceof ResetTarget.Current) {
-      return current(state);
+      return currentOffset(state);
     } else if (target instanceof ResetTarget.OfGroup other) {
-      return ofGroup(other.group(), state, bounds);
+      return offsetFromGroup(other.group(), state, bounds);
     } else if (target instanceof ResetTarget.Offsets perPartition) {
-      return ofList(perPartition.offsets(), state.partition(), bounds);
-    } else if (sourceGroup != null) {
-      return sourceGroup.find(state.partition(), log);
+      return offsetFromMap(perPartition.offsets(), state.partition(), bounds);
+    } else if (translator != null) {
+      return translator.find(state.partition(), log);
     }
     throw new IllegalStateException("unknown target type: " + target);
   }
@@ -59,12 +60,15 @@ final class TargetFinder {
     Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
     return switch (found.outcome()) {
       case FOUND -> {
-        TargetOffset match = TargetOffset.hit(found.offset(), "the first record at or after " + time);
+        TargetOffset match =
+            TargetOffset.hit(found.offset(), "the first record at or after " + time);
         // startCut() means that deleted records below the log start could have changed the result.
-        yield found.startCut() ? match.warning(deletedRecordsWarning(found.bounds(), time)) : match;
+        yield found.affectedByDeletion()
+            ? match.withWarning(deletedRecordsWarning(found.bounds(), time))
+            : match;
       }
       case AFTER_END -> fallBackToLogEnd(found.bounds(), "no record at or after " + time + " yet");
-      default -> withoutTimestamps(found);
+      default -> fallBackWhenNoTimestamps(found);
     };
   }
 
@@ -79,11 +83,11 @@ final class TargetFinder {
     Resolution found = log.resolve(new Position.MaxTimestamp()).value();
     return switch (found.outcome()) {
       case FOUND -> TargetOffset.hit(found.offset(), "the record with the largest timestamp");
-      default -> withoutTimestamps(found);
+      default -> fallBackWhenNoTimestamps(found);
     };
   }
 
-  private static TargetOffset withoutTimestamps(Resolution found) {
+  private static TargetOffset fallBackWhenNoTimestamps(Resolution found) {
     return switch (found.outcome()) {
       case EMPTY -> fallBackToLogEnd(found.bounds(), "the log is empty");
       case NO_TIMESTAMP -> fallBackToLogEnd(found.bounds(), "no record has a timestamp");
@@ -91,7 +95,8 @@ final class TargetFinder {
     };
   }
 
-  private static TargetOffset shifted(long distance, ResetStart state, LogBounds bounds) {
+  private static TargetOffset shiftCommittedOffset(
+      long distance, PreResetState state, LogBounds bounds) {
     if (state.committed().isEmpty()) {
       return TargetOffset.none("no committed offset to shift");
     }
@@ -106,14 +111,14 @@ final class TargetFinder {
     return clampToBounds(bounds, shifted, description + committed);
   }
 
-  private static TargetOffset current(ResetStart state) {
+  private static TargetOffset currentOffset(PreResetState state) {
     return state
         .committed()
         .map(committed -> TargetOffset.hit(committed.nextOffset(), "the committed offset"))
         .orElseGet(() -> TargetOffset.none("no committed offset"));
   }
 
-  private static TargetOffset ofGroup(Group group, ResetStart state, LogBounds bounds) {
+  private static TargetOffset offsetFromGroup(Group group, PreResetState state, LogBounds bounds) {
     Optional<CommittedOffset> other = group.offset(state.partition());
     String name = "group '" + group.name() + "'";
     if (other.isEmpty()) {
@@ -127,7 +132,7 @@ final class TargetFinder {
     return clampToBounds(bounds, offset, "offset " + offset + ", committed by " + name + ",");
   }
 
-  private static TargetOffset ofList(
+  private static TargetOffset offsetFromMap(
       Map<TopicPartition, Long> offsets, TopicPartition partition, LogBounds bounds) {
     Long offset = offsets.get(partition);
     if (offset == null) {
@@ -137,7 +142,8 @@ final class TargetFinder {
   }
 
   /**
-   * Returns the offset if it is between the log start and end offsets, inclusive. Otherwise, returns the nearer of those two offsets as a fallback.
+   * Returns the offset if it is between the log start and end offsets, inclusive. Otherwise,
+   * returns the nearer of those two offsets as a fallback.
    */
   private static TargetOffset clampToBounds(LogBounds bounds, long offset, String description) {
     if (offset < bounds.logStartOffset()) {

@@ -30,7 +30,7 @@ record TargetOffset(Kind kind, long offset, String reason, List<String> warnings
     return new TargetOffset(Kind.NONE, 0, reason, List.of(warnings));
   }
 
-  TargetOffset warning(String warning) {
+  TargetOffset withWarning(String warning) {
     return new TargetOffset(kind, offset, reason, List.of(warning));
   }
 }

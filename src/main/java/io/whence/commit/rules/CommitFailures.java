@@ -10,8 +10,11 @@ import java.util.stream.Stream;
 public final class CommitFailures {
   private CommitFailures() {}
 
-  /** Converts a failure to append to the offsets topic into the error that is returned to the committing client. */
-  public static RuntimeException reasonOf(Throwable failure) {
+  /**
+   * Converts a failure to append to the offsets topic into the error that is returned to the
+   * committing client.
+   */
+  public static RuntimeException toClientError(Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     if (cause instanceof WhenceException error && error.reason() == ErrorReason.CONFLICT) {
       return WhenceException.of(

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class CommitGuards {
   private CommitGuards() {}
 
-  /** Returns the error for the first precondition that the entry violates, or null if the entry may be committed. */
+  /**
+   * Returns the error for the first precondition that the entry violates, or null if the entry may
+   * be committed.
+   */
   static @Nullable WhenceException check(
       CommitEntry entry, EntryPrecheck precheck, Optional<CommittedOffset> stored) {
     WhenceException precheckError = precheck.rejection();
@@ -26,22 +29,24 @@ final class CommitGuards {
     boolean stale =
         stored.isPresent() && stored.get().isStaleFor(Optional.ofNullable(precheck.id()));
     if (stale && entry.topicId() == null) {
-      return EntryChecks.stale(
-          entry.partition(), precheck.id(), "has a different topic ID than the one stored with the committed offset");
+      return EntryChecks.staleTopicError(
+          entry.partition(),
+          precheck.id(),
+          "has a different topic ID than the one stored with the committed offset");
     }
     // An offset of a deleted topic does not constrain commits to the recreated one.
     Optional<CommittedOffset> current = stale ? Optional.empty() : stored;
-    WhenceException rejection = fenced(entry, current);
+    WhenceException rejection = checkWriterEpoch(entry, current);
     if (rejection == null) {
       rejection = conflict(entry, current);
     }
     if (rejection == null) {
-      rejection = outOfRange(entry, precheck.bounds());
+      rejection = checkOffsetRange(entry, precheck.bounds());
     }
-    return rejection == null ? regression(entry, current) : rejection;
+    return rejection == null ? checkRewind(entry, current) : rejection;
   }
 
-  private static @Nullable WhenceException fenced(
+  private static @Nullable WhenceException checkWriterEpoch(
       CommitEntry entry, Optional<CommittedOffset> current) {
     if (current.isEmpty() || current.get().writerEpoch().isEmpty() || isReset(entry)) {
       return null;
@@ -67,7 +72,9 @@ final class CommitGuards {
   }
 
   /**
-   * Returns whether the entry belongs to an offset reset. A reset is exempt from the writer epoch check, which fences outdated clients. The check is unnecessary because a reset identifies the exact commit that it replaces, and therefore cannot overwrite a newer commit.
+   * Returns whether the entry belongs to an offset reset. A reset is exempt from the writer epoch
+   * check, which fences outdated clients. The check is unnecessary because a reset identifies the
+   * exact commit that it replaces, and therefore cannot overwrite a newer commit.
    */
   private static boolean isReset(CommitEntry entry) {
     return entry.expected() instanceof Expected.Change;
@@ -88,7 +95,9 @@ final class CommitGuards {
     }
     CommittedOffset expectedCommit = ((Expected.Change) expected).committed();
     boolean matches = current.isPresent() && current.get().isSameChange(expectedCommit);
-    return matches ? null : conflict(entry, "offset " + expectedCommit.nextOffset() + " to be unchanged", current);
+    return matches
+        ? null
+        : conflict(entry, "offset " + expectedCommit.nextOffset() + " to be unchanged", current);
   }
 
   private static WhenceException conflict(
@@ -113,7 +122,7 @@ final class CommitGuards {
         : WhenceException.of(ErrorReason.CONFLICT, message, "topic", topic, "partition", partition);
   }
 
-  private static @Nullable WhenceException outOfRange(CommitEntry entry, LogBounds bounds) {
+  private static @Nullable WhenceException checkOffsetRange(CommitEntry entry, LogBounds bounds) {
     long offset = entry.nextOffset();
     boolean inRange = bounds.logStartOffset() <= offset && offset <= bounds.endOffset();
     if (inRange || entry.allowOutOfRange()) {
@@ -135,7 +144,7 @@ final class CommitGuards {
         bounds.endOffset());
   }
 
-  private static @Nullable WhenceException regression(
+  private static @Nullable WhenceException checkRewind(
       CommitEntry entry, Optional<CommittedOffset> current) {
     if (entry.allowRewind()
         || current.isEmpty()

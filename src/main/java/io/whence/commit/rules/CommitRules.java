@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exposes the rules for validating offset commits, so that commits to a Kafka cluster are validated in the same way as commits to Whence's own offset store.
- * Stateless.
+ * Exposes the rules for validating offset commits, so that commits to a Kafka cluster are validated
+ * in the same way as commits to Whence's own offset store. Stateless.
  */
 public final class CommitRules {
   private CommitRules() {}

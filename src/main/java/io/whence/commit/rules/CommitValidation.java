@@ -16,8 +16,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of validating an offset commit request against a group's committed offsets: one result per entry of the request, and the records to write to the offsets topic. A renewal is a commit that repeats the stored offset, leader epoch and
- * metadata. A renewal is written to refresh the commit time, and reported as unchanged. Not thread-safe.
+ * The outcome of validating an offset commit request against a group's committed offsets: one
+ * result per entry of the request, and the records to write to the offsets topic. A renewal is a
+ * commit that repeats the stored offset, leader epoch and metadata. A renewal is written to refresh
+ * the commit time, and reported as unchanged. Not thread-safe.
  */
 public final class CommitValidation {
   private final CommitRequest request;
@@ -26,7 +28,10 @@ public final class CommitValidation {
   private final List<CommitResult> results;
   private final List<Write> writes = new ArrayList<>();
 
-  /** An offset commit record to write. {@code note} is the audit data that is stored in a record header. */
+  /**
+   * An offset commit record to write. {@code note} is the audit data that is stored in a record
+   * header.
+   */
   public record Write(TopicPartition partition, CommittedOffset committed, ChangeNote note) {}
 
   private CommitValidation(CommitRequest request, Group before, long nowMs) {
@@ -42,7 +47,8 @@ public final class CommitValidation {
    * @param prechecks the result of the topic and partition checks for each entry of the request
    * @param before the group's current state
    * @param nowMs the current time, in epoch milliseconds
-   * @param basePosition the position (log offset) in the offsets topic at which the first record will be written
+   * @param basePosition the position (log offset) in the offsets topic at which the first record
+   *     will be written
    */
   public static CommitValidation of(
       CommitRequest request,
@@ -117,7 +123,7 @@ public final class CommitValidation {
   private static boolean matchesStored(
       CommitEntry entry, @Nullable TopicId id, CommittedOffset stored) {
     return entry.nextOffset() == stored.nextOffset()
-        && Math.max(entry.leaderEpoch(), -1) == Math.max(stored.epoch(), -1)
+        && Math.max(entry.leaderEpoch(), -1) == Math.max(stored.storedLeaderEpoch(), -1)
         && entry.metadata().equals(stored.metadata())
         && stored.topicId().equals(Optional.ofNullable(id))
         && stored.changePosition() >= 0;
@@ -142,6 +148,9 @@ public final class CommitValidation {
             result.outcome() == CommitOutcome.FAILED
                 ? result
                 : new CommitResult(
-                    CommitOutcome.NOT_APPLIED, result.before(), result.before(), null));
+                    CommitOutcome.NOT_APPLIED,
+                    result.previousOffset(),
+                    result.previousOffset(),
+                    null));
   }
 }

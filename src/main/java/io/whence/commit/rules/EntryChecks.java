@@ -15,7 +15,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the entries of one offset commit request against their topics and partitions. These checks do not depend on the committed offsets. Each topic is looked up only once. Not thread-safe.
+ * Validates the entries of one offset commit request against their topics and partitions. These
+ * checks do not depend on the committed offsets. Each topic is looked up only once. Not
+ * thread-safe.
  */
 public final class EntryChecks {
   private final LogSource source;
@@ -56,15 +58,18 @@ public final class EntryChecks {
     return cached;
   }
 
-  /** Fails with {@code STALE_TOPIC} if the entry specifies a topic ID that differs from {@code id}. */
+  /**
+   * Fails with {@code STALE_TOPIC} if the entry specifies a topic ID that differs from {@code id}.
+   */
   static void requireTopicId(CommitEntry entry, @Nullable TopicId id) {
     TopicId expectedId = entry.topicId();
     if (expectedId != null && !expectedId.equals(id)) {
-      throw stale(entry.partition(), id, "has ID " + id + ", not " + expectedId);
+      throw staleTopicError(entry.partition(), id, "has ID " + id + ", not " + expectedId);
     }
   }
 
-  static WhenceException stale(TopicPartition partition, @Nullable TopicId id, String problem) {
+  static WhenceException staleTopicError(
+      TopicPartition partition, @Nullable TopicId id, String problem) {
     String message =
         "topic '"
             + partition.topic()

@@ -39,8 +39,8 @@ import org.apache.kafka.common.utils.internals.LogContext;
 /**
  * A set of broker connections for sending Kafka protocol requests directly. The underlying {@link
  * NetworkClient} refreshes metadata, reconnects with backoff, honours throttling and times out
- * requests. Response handlers run only inside {@link #poll}, which propagates their exceptions.
- * Not thread-safe, except where noted.
+ * requests. Response handlers run only inside {@link #poll}, which propagates their exceptions. Not
+ * thread-safe, except where noted.
  */
 public final class BrokerClient implements AutoCloseable {
   private static final int MAX_IN_FLIGHT = 5;
@@ -173,7 +173,7 @@ public final class BrokerClient implements AutoCloseable {
     client.send(
         client.newClientRequest(
             broker.idString(),
-            ProtocolVersions.capped(request),
+            ProtocolVersions.withVersionLimit(request),
             nowMs,
             true,
             timeoutMs,
@@ -184,7 +184,7 @@ public final class BrokerClient implements AutoCloseable {
 
   private void handle(ClientResponse response, Consumer<ClientResponse> handler) {
     if (response.hasResponse()) {
-      connector.loginAccepted();
+      connector.onLoginAccepted();
     }
     handler.accept(response);
   }
@@ -216,7 +216,7 @@ public final class BrokerClient implements AutoCloseable {
   }
 
   /** Returns and clears any authentication failure that occurred since the last call. */
-  public Optional<AuthenticationException> takeLoginFailure() {
+  public Optional<AuthenticationException> getAndClearLoginFailure() {
     try {
       metadata.maybeThrowAnyException();
     } catch (AuthenticationException e) {
@@ -229,20 +229,22 @@ public final class BrokerClient implements AutoCloseable {
   }
 
   /**
-   * Throws if a broker has rejected a login since the last call. In that case, it also starts the {@link Connector}'s login backoff, and the caller must close this client. Otherwise the client would keep retrying the login.
+   * Throws if a broker has rejected a login since the last call. In that case, it also starts the
+   * {@link Connector}'s login backoff, and the caller must close this client. Otherwise the client
+   * would keep retrying the login.
    */
-  public void requireLogin() {
-    Optional<AuthenticationException> failure = takeLoginFailure();
+  public void throwIfLoginRejected() {
+    Optional<AuthenticationException> failure = getAndClearLoginFailure();
     if (failure.isPresent()) {
-      throw connector.loginRejected(failure.get());
+      throw connector.onLoginRejected(failure.get());
     }
   }
 
-  /** Like {@link #requireLogin()}, but checks only the last login to the given broker. */
-  public void requireLogin(Node broker) {
+  /** Like {@link #throwIfLoginRejected()}, but checks only the last login to the given broker. */
+  public void throwIfLoginRejected(Node broker) {
     AuthenticationException failure = client.authenticationException(broker);
     if (failure != null) {
-      throw connector.loginRejected(failure);
+      throw connector.onLoginRejected(failure);
     }
   }
 

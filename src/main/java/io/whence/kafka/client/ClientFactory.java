@@ -21,15 +21,21 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Configures the clients that connect to one Kafka cluster. It caches some of the broker addresses from the cluster's metadata (the <i>known brokers</i>), so that a client created later can connect even if the bootstrap address no longer works. Thread-safe.
+ * Configures the clients that connect to one Kafka cluster. It caches some of the broker addresses
+ * from the cluster's metadata (the <i>known brokers</i>), so that a client created later can
+ * connect even if the bootstrap address no longer works. Thread-safe.
  */
 public final class ClientFactory {
   /**
-   * The maximum number of cached broker addresses. It is high enough to tolerate a few unavailable brokers, and low enough that a new client does not need a DNS lookup for every broker.
+   * The maximum number of cached broker addresses. It is high enough to tolerate a few unavailable
+   * brokers, and low enough that a new client does not need a DNS lookup for every broker.
    */
   private static final int MAX_KNOWN_BROKERS = 5;
 
-  /** The default {@code connections.max.idle.ms}. It is shorter than the idle timeouts of common load balancers, which drop idle connections silently. */
+  /**
+   * The default {@code connections.max.idle.ms}. It is shorter than the idle timeouts of common
+   * load balancers, which drop idle connections silently.
+   */
   private static final long MAX_IDLE_MS = 180_000;
 
   private static final long METADATA_AGE_MS = 30_000;
@@ -37,7 +43,7 @@ public final class ClientFactory {
   private static final long MAX_CONNECTION_SETUP_MS = 10_000;
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
-  private final Map<String, Object> configured;
+  private final Map<String, Object> operatorSettings;
   private final Network network;
   private volatile List<InetSocketAddress> knownBrokers = List.of();
   private volatile TopicObserver observer = (topic, id, partitionCount) -> {};
@@ -51,7 +57,7 @@ public final class ClientFactory {
   }
 
   ClientFactory(Map<String, ?> settings, Network network) {
-    this.configured = Map.copyOf(settings);
+    this.operatorSettings = Map.copyOf(settings);
     this.network = network;
   }
 
@@ -60,10 +66,13 @@ public final class ClientFactory {
    * added to the bootstrap servers.
    */
   public Map<String, Object> settings() {
-    return withKnownBrokers(configured);
+    return withKnownBrokers(operatorSettings);
   }
 
-  /** Returns a mutable copy of the settings, with the known brokers added to the bootstrap servers and with a default for {@code connections.max.idle.ms}. */
+  /**
+   * Returns a mutable copy of the settings, with the known brokers added to the bootstrap servers
+   * and with a default for {@code connections.max.idle.ms}.
+   */
   public Map<String, Object> withKnownBrokers(Map<String, ?> settings) {
     Map<String, Object> result = new HashMap<>(settings);
     result.putIfAbsent(CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG, MAX_IDLE_MS);
@@ -86,7 +95,9 @@ public final class ClientFactory {
         .toList();
   }
 
-  /** Replaces the known brokers with a random sample of the given brokers. An empty list is ignored. */
+  /**
+   * Replaces the known brokers with a random sample of the given brokers. An empty list is ignored.
+   */
   public void rememberBrokers(Collection<Node> brokers) {
     List<InetSocketAddress> addresses =
         brokers.stream()
@@ -146,8 +157,8 @@ public final class ClientFactory {
     settings.put(CommonClientConfigs.METADATA_MAX_AGE_CONFIG, METADATA_AGE_MS);
     settings.put(CommonClientConfigs.RECEIVE_BUFFER_CONFIG, RECEIVE_BUFFER_BYTES);
     settings.putAll(defaults);
-    settings.putAll(configured);
-    Object prefix = configured.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, "whence");
+    settings.putAll(operatorSettings);
+    Object prefix = operatorSettings.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, "whence");
     settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, prefix + "-" + role);
     return connector(settings);
   }

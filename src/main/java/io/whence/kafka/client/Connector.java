@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * account. Thread-safe.
  */
 public final class Connector {
-  /** The backoff after a rejected login. It starts at one second and doubles with each consecutive rejection, up to one minute. */
+  /**
+   * The backoff after a rejected login. It starts at one second and doubles with each consecutive
+   * rejection, up to one minute.
+   */
   public static final ExponentialBackoff LOGIN_BACKOFF =
       new ExponentialBackoff(1_000, 2, 60_000, 0);
 
@@ -41,7 +44,8 @@ public final class Connector {
    * Creates a client. The client connects on first use, but creating it may resolve hostnames and
    * run a login module.
    *
-   * @throws AuthenticationException if the login backoff has not ended; the exception is the most recent login failure
+   * @throws AuthenticationException if the login backoff has not ended; the exception is the most
+   *     recent login failure
    * @throws org.apache.kafka.common.KafkaException if the client cannot be created
    */
   public BrokerClient open() {
@@ -58,7 +62,7 @@ public final class Connector {
   }
 
   /** Records a rejected login and starts a backoff. Failures during a backoff do not extend it. */
-  synchronized AuthenticationException loginRejected(AuthenticationException failure) {
+  synchronized AuthenticationException onLoginRejected(AuthenticationException failure) {
     Rejection lastRejection = rejection;
     long nowMs = time().milliseconds();
     if (lastRejection == null || nowMs >= lastRejection.untilMs()) {
@@ -70,7 +74,7 @@ public final class Connector {
     return failure;
   }
 
-  void loginAccepted() {
+  void onLoginAccepted() {
     if (rejection != null) {
       rejection = null;
     }

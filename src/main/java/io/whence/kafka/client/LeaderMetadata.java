@@ -41,8 +41,8 @@ public final class LeaderMetadata extends Metadata {
   private List<InetSocketAddress> bootstrapAddresses = List.of();
   private Set<String> topics = Set.of();
   private Map<String, Errors> topicErrors = Map.of();
-  private long leaderHints;
-  private int urgentRefreshes;
+  private long leaderHintUpdateCount;
+  private int immediateRefreshCount;
   private boolean outdated;
 
   /** The location of a partition's leader, or the reason why the location is not available. */
@@ -86,7 +86,8 @@ public final class LeaderMetadata extends Metadata {
   }
 
   /**
-   * Bootstraps again from both the configured addresses and the known brokers. Kafka's default implementation uses only the original addresses, which may no longer be in service.
+   * Bootstraps again from both the configured addresses and the known brokers. Kafka's default
+   * implementation uses only the original addresses, which may no longer be in service.
    */
   @Override
   public synchronized void rebootstrap() {
@@ -109,11 +110,12 @@ public final class LeaderMetadata extends Metadata {
   }
 
   /**
-   * Requests a metadata update without backoff. A new Metadata request is sent even if an earlier request is still in flight.
+   * Requests a metadata update without backoff. A new Metadata request is sent even if an earlier
+   * request is still in flight.
    */
   public void refreshNow() {
     requestUpdateForNewTopics(); // Increments the requestVersion passed to update().
-    urgentRefreshes++;
+    immediateRefreshCount++;
     outdated = true;
   }
 
@@ -141,7 +143,7 @@ public final class LeaderMetadata extends Metadata {
   public synchronized void update(
       int requestVersion, MetadataResponse response, boolean isPartialUpdate, long nowMs) {
     super.update(requestVersion, response, isPartialUpdate, nowMs);
-    outdated = requestVersion < urgentRefreshes;
+    outdated = requestVersion < immediateRefreshCount;
     factory.rememberBrokers(response.brokers());
     Map<String, Errors> errors = new HashMap<>();
     for (var topic : response.data().topics()) {
@@ -149,7 +151,7 @@ public final class LeaderMetadata extends Metadata {
       if (topic.errorCode() == Errors.NONE.code()) {
         factory
             .observer()
-            .observed(
+            .onTopicMetadata(
                 topic.name(),
                 TopicIds.of(topic.name(), topic.topicId()),
                 topic.partitions().size());
@@ -171,12 +173,12 @@ public final class LeaderMetadata extends Metadata {
     if (updatePartitionLeadership(leaders, nodes).size() < leaders.size()) {
       requestUpdate(false);
     }
-    leaderHints++;
+    leaderHintUpdateCount++;
   }
 
   /** Returns a number that changes whenever a partition's leader may have changed. */
   public long version() {
-    return updateVersion() + leaderHints;
+    return updateVersion() + leaderHintUpdateCount;
   }
 
   /**
@@ -217,7 +219,10 @@ public final class LeaderMetadata extends Metadata {
     return new Leader(leader.leader.get(), leader.epoch);
   }
 
-  /** Converts the error code of a topic or partition to a {@link KafkaFault}. {@code sender} names the broker or cluster that returned the error. {@code error} must not be {@code NONE}. */
+  /**
+   * Converts the error code of a topic or partition to a {@link KafkaFault}. {@code sender} names
+   * the broker or cluster that returned the error. {@code error} must not be {@code NONE}.
+   */
   public static KafkaFault fault(String sender, Errors error) {
     return new KafkaFault(
         KafkaErrors.FETCH.reason(error.exception()), sender + " returned " + error.name());

@@ -14,9 +14,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * Routes per-partition operations ({@link Routable}) to the partition leaders, and tracks metadata for the topics in use. Each broker has at
- * most one request in flight, so operations that arrive in the meantime are batched into the next
- * request. Confined to the thread of its {@link NetworkLoop}.
+ * Routes per-partition operations ({@link Routable}) to the partition leaders, and tracks metadata
+ * for the topics in use. Each broker has at most one request in flight, so operations that arrive
+ * in the meantime are batched into the next request. Confined to the thread of its {@link
+ * NetworkLoop}.
  */
 public final class LeaderRouter {
   /**
@@ -42,7 +43,10 @@ public final class LeaderRouter {
 
     Uuid topicId();
 
-    /** Called when the partition has no reachable leader. The implementation must either schedule a retry after a backoff or fail the operation. */
+    /**
+     * Called when the partition has no reachable leader. The implementation must either schedule a
+     * retry after a backoff or fail the operation.
+     */
     void retry(KafkaFault cause, long nowMs);
   }
 
@@ -66,7 +70,8 @@ public final class LeaderRouter {
   }
 
   /**
-   * Marks a topic as in use. Returns true if the topic was not tracked before. In that case, the next poll requests its metadata.
+   * Marks a topic as in use. Returns true if the topic was not tracked before. In that case, the
+   * next poll requests its metadata.
    */
   public boolean track(String topic) {
     boolean isNew = topics.put(topic, true) == null;
@@ -75,8 +80,9 @@ public final class LeaderRouter {
   }
 
   /**
-   * Returns the leader of the operation's partition if that broker is ready for a request. If the result is empty, the caller must try
-   * again after the next poll, or after the backoff set by {@link Routable#retry}.
+   * Returns the leader of the operation's partition if that broker is ready for a request. If the
+   * result is empty, the caller must try again after the next poll, or after the backoff set by
+   * {@link Routable#retry}.
    */
   public Optional<Node> route(Routable operation) {
     TopicPartition partition = operation.partition();
@@ -101,7 +107,7 @@ public final class LeaderRouter {
 
   /** Returns whether a broker is ready for a request, and starts to connect if necessary. */
   public boolean isReady(Node broker) {
-    client.requireLogin(broker);
+    client.throwIfLoginRejected(broker);
     return !busyBrokers.contains(broker) && client.ready(broker);
   }
 
@@ -134,11 +140,11 @@ public final class LeaderRouter {
       metadata().track(topics.keySet());
     }
     client.poll(waitMs);
-    client.requireLogin();
+    client.throwIfLoginRejected();
   }
 
   /** Drops unused topics. Returns true if the router has been idle for a whole expiry interval. */
-  boolean expire() {
+  boolean expireTopicsAndCheckIdle() {
     long nowMs = nowMs();
     if (nowMs < nextExpiryMs) {
       return false;

@@ -11,13 +11,17 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * The sockets and the clock that Kafka's {@code NetworkClient} uses. Tests replace only the sockets and the clock, so they still exercise the real client's version negotiation, timeouts, throttling and reconnects.
+ * The sockets and the clock that Kafka's {@code NetworkClient} uses. Tests replace only the sockets
+ * and the clock, so they still exercise the real client's version negotiation, timeouts, throttling
+ * and reconnects.
  */
 interface Network {
   Network TCP =
       new Network() {
         /**
-         * The response size limit, which is larger than any record batch. The limit also protects against connecting to an HTTP server by mistake, because the first four bytes of its response ("HTTP") would be read as a size of over 1 GiB.
+         * The response size limit, which is larger than any record batch. The limit also protects
+         * against connecting to an HTTP server by mistake, because the first four bytes of its
+         * response ("HTTP") would be read as a size of over 1 GiB.
          */
         private static final int MAX_RESPONSE_BYTES = 256 << 20;
 

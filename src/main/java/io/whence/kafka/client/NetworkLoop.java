@@ -19,9 +19,11 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An I/O thread with its own broker connections. Callers submit work items of type {@code T}. The thread passes them in submission order to a {@link Session}, which turns them into Kafka requests. The thread starts on demand and exits when idle. If the whole client fails,
- * for example after a rejected login, all pending work fails and new work is rejected for a backoff
- * period. Thread-safe.
+ * An I/O thread with its own broker connections. Callers submit work items of type {@code T}. The
+ * thread passes them in submission order to a {@link Session}, which turns them into Kafka
+ * requests. The thread starts on demand and exits when idle. If the whole client fails, for example
+ * after a rejected login, all pending work fails and new work is rejected for a backoff period.
+ * Thread-safe.
  */
 public final class NetworkLoop<T> implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger(NetworkLoop.class);
@@ -35,7 +37,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
   private final ThreadFactory threads;
   private final Function<LeaderRouter, Session<T>> sessionFactory;
   private final BiConsumer<T, KafkaFault> reject;
-  private final Queue<T> queued = new ConcurrentLinkedQueue<>();
+  private final Queue<T> pendingWork = new ConcurrentLinkedQueue<>();
 
   /**
    * The I/O thread's client. While it is non-null, the I/O thread is guaranteed to drain the queue
@@ -54,12 +56,16 @@ public final class NetworkLoop<T> implements AutoCloseable {
   @GuardedBy("this")
   private long rejectUntilMs;
 
-  /** Turns work items into Kafka requests and tracks their progress. A new session is created each time the I/O thread starts, and is confined to that thread. */
+  /**
+   * Turns work items into Kafka requests and tracks their progress. A new session is created each
+   * time the I/O thread starts, and is confined to that thread.
+   */
   public interface Session<T> {
     void add(T work);
 
     /**
-     * Sends the requests that are ready, and returns the maximum number of milliseconds that the loop may wait before calling this method again.
+     * Sends the requests that are ready, and returns the maximum number of milliseconds that the
+     * loop may wait before calling this method again.
      */
     long send(long nowMs);
 
@@ -70,8 +76,8 @@ public final class NetworkLoop<T> implements AutoCloseable {
   /**
    * Creates the loop without starting its thread.
    *
-   * @param reject a callback that fails a work item that was never passed to a session; it can run on any thread and must
-   *     not block
+   * @param reject a callback that fails a work item that was never passed to a session; it can run
+   *     on any thread and must not block
    */
   public NetworkLoop(
       Connector connector,
@@ -97,7 +103,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
 
   /** Queues or rejects work. Does not block. */
   public void submit(T work) {
-    queued.add(work);
+    pendingWork.add(work);
     BrokerClient current = client;
     if (current == null) {
       startOrReject();
@@ -109,7 +115,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
   private void startOrReject() {
     KafkaFault rejection;
     synchronized (this) {
-      if (task != null || queued.isEmpty()) {
+      if (task != null || pendingWork.isEmpty()) {
         return;
       }
       if (!closed && nowMs() >= rejectUntilMs) {
@@ -123,7 +129,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
   }
 
   private void drain(Consumer<T> action) {
-    for (T work = queued.poll(); work != null; work = queued.poll()) {
+    for (T work = pendingWork.poll(); work != null; work = pendingWork.poll()) {
       action.accept(work);
     }
   }
@@ -135,7 +141,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
       LeaderRouter router = new LeaderRouter(brokerClient, timeoutMs);
       session = sessionFactory.apply(router);
       client = brokerClient;
-      while (!closed && !router.expire()) {
+      while (!closed && !router.expireTopicsAndCheckIdle()) {
         drain(session::add);
         router.poll(session.send(brokerClient.nowMs()));
       }

@@ -5,7 +5,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * The newest version of each request that Whence sends. Kafka's request builders default to the newest version that the client library supports. Without these limits, a library upgrade could change the meaning of a request without causing a compile error. Before raising a version, review the protocol changes in the new version.
+ * The newest version of each request that Whence sends. Kafka's request builders default to the
+ * newest version that the client library supports. Without these limits, a library upgrade could
+ * change the meaning of a request without causing a compile error. Before raising a version, review
+ * the protocol changes in the new version.
  */
 public final class ProtocolVersions {
   /** The only Fetch version that both reports log divergence and identifies topics by name. */
@@ -40,7 +43,7 @@ public final class ProtocolVersions {
     return version.shortValue();
   }
 
-  static AbstractRequest.Builder<?> capped(AbstractRequest.Builder<?> request) {
+  static AbstractRequest.Builder<?> withVersionLimit(AbstractRequest.Builder<?> request) {
     short newest = newest(request.apiKey());
     if (request.latestAllowedVersion() <= newest) {
       return request;

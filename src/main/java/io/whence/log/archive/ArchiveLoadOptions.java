@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointedRecoveryPoint the entry in recovery-point-offset-checkpoint; null if absent
  * @param checkpointedHighWatermark the entry in replication-offset-checkpoint; null if absent
  * @param cleanedOffset compaction may have removed records below this offset
- * @param salvage whether to keep the data that follows a corrupt batch, instead of ending the log at that batch as broker recovery would
+ * @param salvage whether to keep the data that follows a corrupt batch, instead of ending the log
+ *     at that batch as broker recovery would
  * @param cacheDirectory where indexes are cached across restarts; null to disable the cache
  * @param memory the caches and budgets shared by all logs
  * @param events the listener that is notified when a reader finds corruption

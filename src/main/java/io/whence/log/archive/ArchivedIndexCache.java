@@ -18,17 +18,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An on-disk cache of the indexes that Whence builds for a broker's segment files. It avoids rebuilding them after a restart. Each segment has a sparse <i>block index</i> of file positions, and a <i>timeline</i>,
- * which is its exact timestamp index. The cache never causes a failure: an unreadable file is
- * treated as missing, and a failed write only produces a warning. Not thread-safe.
+ * An on-disk cache of the indexes that Whence builds for a broker's segment files. It avoids
+ * rebuilding them after a restart. Each segment has a sparse <i>block index</i> of file positions,
+ * and a <i>timeline</i>, which is its exact timestamp index. The cache never causes a failure: an
+ * unreadable file is treated as missing, and a failed write only produces a warning. Not
+ * thread-safe.
  */
 final class ArchivedIndexCache {
-  private final ArchiveLoadOptions rules;
+  private final ArchiveLoadOptions options;
   private final int indexIntervalBytes;
   private boolean writeFailed;
 
   ArchivedIndexCache(ArchiveLoadOptions options, int indexIntervalBytes) {
-    this.rules = options;
+    this.options = options;
     this.indexIntervalBytes = indexIntervalBytes;
   }
 
@@ -78,19 +80,19 @@ final class ArchivedIndexCache {
     if (timelineContents.isEmpty()) {
       return file.read().map(contents -> withoutTimeline(log, contents, file));
     }
-    IndexFiles files = IndexFiles.of(log, timelineContents.get().summary(), file, rules.memory());
+    IndexFiles files = IndexFiles.of(log, timelineContents.get().summary(), file, options.memory());
     return Optional.of(view(log, files, timelineContents.get().timeline()));
   }
 
   private SegmentView withoutTimeline(
       SegmentFile log, BlockIndexFile.Contents contents, BlockIndexFile file) {
     BlocksSummary blocks = BlocksSummary.of(contents.index().blocks().load(), contents.crc());
-    IndexFiles files = IndexFiles.withBlocks(log, contents.index(), blocks, file, rules.memory());
+    IndexFiles files = IndexFiles.withBlocks(log, contents.index(), blocks, file, options.memory());
     return view(log, files, Optional.empty());
   }
 
   private boolean tryReserveAtStartup(long timelineBytes) {
-    return rules.memory().timelines().tryReserveAtStartup(timelineBytes);
+    return options.memory().timelines().tryReserveAtStartup(timelineBytes);
   }
 
   private SegmentView view(SegmentFile log, IndexFiles files, Optional<SegmentTimeline> timeline) {
@@ -103,7 +105,7 @@ final class ArchivedIndexCache {
 
   private Optional<BlockIndexFile> file(SegmentFile log, long fingerprint) {
     BlockIndexFile.Key key = new BlockIndexFile.Key(fingerprint, indexIntervalBytes);
-    return rules.cacheFile(log.path()).map(path -> new BlockIndexFile(path, key));
+    return options.cacheFile(log.path()).map(path -> new BlockIndexFile(path, key));
   }
 
   /**
@@ -117,7 +119,7 @@ final class ArchivedIndexCache {
   SegmentView write(SegmentView view, long fingerprint, List<String> warnings) {
     BlockIndexFile file = file(view.file(), fingerprint).orElse(null);
     if (file == null || writeFailed) {
-      return withinBudget(view);
+      return applyMemoryBudget(view);
     }
     try {
       return write(view, file);
@@ -125,15 +127,16 @@ final class ArchivedIndexCache {
       writeFailed = true;
       warnings.add(
           file.path() + ": could not be written, so the next startup rescans the log: " + e);
-      return withinBudget(view);
+      return applyMemoryBudget(view);
     }
   }
 
   /**
-   * Applies the memory budget to a segment that is not cached. Its block index stays in memory, but its timeline is kept only if it fits into the budget. A dropped timeline cannot be loaded later, because it has
-   * no file.
+   * Applies the memory budget to a segment that is not cached. Its block index stays in memory, but
+   * its timeline is kept only if it fits into the budget. A dropped timeline cannot be loaded
+   * later, because it has no file.
    */
-  SegmentView withinBudget(SegmentView view) {
+  SegmentView applyMemoryBudget(SegmentView view) {
     return tryReserveAtStartup(view.slot().sizeInBytes())
         ? view
         : new SegmentView(
@@ -149,13 +152,13 @@ final class ArchivedIndexCache {
     Files.createDirectories(file.path().toAbsolutePath().getParent());
     BlocksSummary blocks = BlocksSummary.of(index.blocks().load(), file.write(index));
     if (view.timeline().isEmpty()) {
-      IndexFiles files = IndexFiles.withBlocks(view.file(), index, blocks, file, rules.memory());
+      IndexFiles files = IndexFiles.withBlocks(view.file(), index, blocks, file, options.memory());
       return view(view.file(), files, Optional.empty());
     }
     SegmentTimeline timeline = view.timeline().get();
     timelineFile(file).write(index, blocks, timeline, index.baseOffset());
     IndexFiles files =
-        IndexFiles.withBlocks(view.file(), index, blocks, file, rules.memory())
+        IndexFiles.withBlocks(view.file(), index, blocks, file, options.memory())
             .withTimeline(timeline.sizeInBytes(), timeline.lookupSizeInBytes());
     boolean fitsInBudget = tryReserveAtStartup(timeline.sizeInBytes());
     return view(view.file(), files, fitsInBudget ? view.timeline() : Optional.empty());

@@ -33,14 +33,15 @@ import java.util.TreeMap;
  */
 public final class ArchivedLog {
   private final Path directory;
-  private final ArchiveLoadOptions rules;
+  private final ArchiveLoadOptions options;
   private final ArchivedIndexCache cache;
-  private final MissingSegments missing;
+  private final MissingSegments missingSegments;
   private final List<SegmentView> segments = new ArrayList<>();
   private final List<Damage> damages = new ArrayList<>();
 
   /**
-   * The positions at which the log ends early because of corruption. They are reported to the operator, but their offset ranges are empty, so they do not affect lookups.
+   * The positions at which the log ends early because of corruption. They are reported to the
+   * operator, but their offset ranges are empty, so they do not affect lookups.
    */
   private final List<Damage> truncations = new ArrayList<>();
 
@@ -49,8 +50,8 @@ public final class ArchivedLog {
 
   private ArchivedLog(Path directory, ArchiveLoadOptions options) throws IOException {
     this.directory = directory;
-    this.rules = options;
-    this.missing = new MissingSegments(directory, options);
+    this.options = options;
+    this.missingSegments = new MissingSegments(directory, options);
     this.cache = new ArchivedIndexCache(options, ArchivedScan.INDEX_INTERVAL_BYTES);
   }
 
@@ -84,7 +85,7 @@ public final class ArchivedLog {
             file.getKey(),
             file.getValue(),
             nextBase == null ? OptionalLong.empty() : OptionalLong.of(nextBase),
-            file.getKey() >= recoverFrom && !rules.salvage());
+            file.getKey() >= recoverFrom && !options.salvage());
       }
     }
     return new Loaded(snapshot(), List.copyOf(warnings));
@@ -95,10 +96,10 @@ public final class ArchivedLog {
    * a clean shutdown.
    */
   private long recoverFrom(NavigableMap<Long, Path> files) {
-    if (rules.cleanShutdown()) {
+    if (options.cleanShutdown()) {
       return Long.MAX_VALUE;
     }
-    Long floor = files.floorKey(rules.recoveryPoint().orElse(0));
+    Long floor = files.floorKey(options.recoveryPoint().orElse(0));
     return floor == null ? files.firstKey() : floor;
   }
 
@@ -108,7 +109,7 @@ public final class ArchivedLog {
     if (!segments.isEmpty()) {
       checkGapBefore(baseOffset);
     }
-    SegmentFile file = new SegmentFile(path, false, Disk.REAL, rules.events());
+    SegmentFile file = new SegmentFile(path, false, Disk.REAL, options.events());
     long fingerprint = ArchivedIndexCache.fingerprint(path);
     RegularFiles.require(path); // Special files can report size 0 and would look empty.
     long size = Files.size(path);
@@ -132,12 +133,12 @@ public final class ArchivedLog {
     boolean isIntact = result.damages().isEmpty() && result.tail().isEmpty() && !truncated;
     segments.set(
         segments.size() - 1,
-        isIntact ? cache.write(view, fingerprint, warnings) : cache.withinBudget(view));
+        isIntact ? cache.write(view, fingerprint, warnings) : cache.applyMemoryBudget(view));
   }
 
   private void checkGapBefore(long baseOffset) {
-    missing.between(knownEnd(), baseOffset).ifPresent(damages::add);
-    missing.unexplainedGap(knownEnd(), baseOffset).ifPresent(warnings::add);
+    missingSegments.between(loadedEndOffset(), baseOffset).ifPresent(damages::add);
+    missingSegments.unexplainedGap(loadedEndOffset(), baseOffset).ifPresent(warnings::add);
   }
 
   private static Optional<SegmentTimeline> compactedTimeline(SegmentScanner.Result result) {
@@ -166,7 +167,10 @@ public final class ArchivedLog {
     }
   }
 
-  /** Checks whether the broker's index files refer to records beyond the end of the most recently loaded segment. If they do, records those offsets as missing and returns true. */
+  /**
+   * Checks whether the broker's index files refer to records beyond the end of the most recently
+   * loaded segment. If they do, records those offsets as missing and returns true.
+   */
   private boolean reportTruncation(Path path, OptionalLong nextBase) {
     SegmentIndex last = lastIndex();
     BrokerIndexCheck.OffsetGap gap =
@@ -198,11 +202,12 @@ public final class ArchivedLog {
       return;
     }
     if (tail.position() == 0) {
-      // The file has no readable batch, so its base offset cannot be verified. The missing offsets may start as early as the end of the previous segment.
+      // The file has no readable batch, so its base offset cannot be verified. The missing offsets
+      // may start as early as the end of the previous segment.
       nextOffset = Math.min(nextOffset, previousEnd);
     }
     // The last segment must reach the recovery point, because all data below it was flushed.
-    long lostUpTo = nextBase.orElse(rules.recoveryPoint().orElse(0));
+    long lostUpTo = nextBase.orElse(options.recoveryPoint().orElse(0));
     if (lostUpTo > nextOffset) {
       damages.add(tail.withRange(new OffsetRange(nextOffset, lostUpTo)));
     } else if (nextBase.isPresent()) {
@@ -215,19 +220,21 @@ public final class ArchivedLog {
 
   private LogSnapshot snapshot() throws IOException {
     long firstOffset =
-        segments.isEmpty() ? missing.startWithoutSegments() : segments.get(0).index().baseOffset();
-    Optional<Damage> missingStart = missing.before(firstOffset);
+        segments.isEmpty()
+            ? missingSegments.startWithoutSegments()
+            : segments.get(0).index().baseOffset();
+    Optional<Damage> missingStart = missingSegments.before(firstOffset);
     missingStart.ifPresent(missingRange -> warnings.add("missing data: " + missingRange));
     long logStartOffset =
         missingStart
             .map(missingRange -> missingRange.range().startOffset())
-            .orElse(Math.max(rules.logStartOffset().orElse(0), firstOffset));
+            .orElse(Math.max(options.logStartOffset().orElse(0), firstOffset));
     damages.forEach(
         damage ->
             warnings.add(
                 (damage.olderFormat() ? "unsupported format: " : "corrupt data: ") + damage));
     reportMissingEnd();
-    long logEndOffset = knownEnd();
+    long logEndOffset = loadedEndOffset();
     if (logEndOffset < logStartOffset) {
       warnings.add(
           directory
@@ -249,12 +256,13 @@ public final class ArchivedLog {
     missingStart.ifPresent(missingRange -> allDamages.add(0, missingRange));
     LogStartTrim.apply(segments, logStartOffset);
     return new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, allDamages)
-        .withCommittedTimelines(rules.memory().timelines());
+        .withCommittedTimelines(options.memory().timelines());
   }
 
   /** Returns the highest end offset among the segments and unreadable ranges found so far. */
-  private long knownEnd() {
-    long end = segments.isEmpty() ? missing.startWithoutSegments() : lastIndex().nextOffset();
+  private long loadedEndOffset() {
+    long end =
+        segments.isEmpty() ? missingSegments.startWithoutSegments() : lastIndex().nextOffset();
     for (Damage damage : damages) {
       end = Math.max(end, damage.range().endOffset());
     }
@@ -262,8 +270,8 @@ public final class ArchivedLog {
   }
 
   private void reportMissingEnd() {
-    long foundEnd = knownEnd();
-    long expectedEnd = missing.expectedEnd(foundEnd, truncatedByRecovery);
+    long foundEnd = loadedEndOffset();
+    long expectedEnd = missingSegments.expectedEnd(foundEnd, truncatedByRecovery);
     if (expectedEnd <= foundEnd) {
       return;
     }

@@ -9,7 +9,8 @@ import java.util.OptionalLong;
 
 /**
  * Uses a broker's index files to detect records that are missing from a .log file. A file that was
- * emptied, or truncated at a batch boundary, otherwise looks compacted. Whence does not use the broker's indexes for any other purpose. Read-only and stateless.
+ * emptied, or truncated at a batch boundary, otherwise looks compacted. Whence does not use the
+ * broker's indexes for any other purpose. Read-only and stateless.
  */
 final class BrokerIndexCheck {
   private static final int OFFSET_ENTRY_BYTES = 8;
@@ -26,9 +27,11 @@ final class BrokerIndexCheck {
    */
   static OptionalLong lastOffsetIn(OffsetGap gap, Path log) {
     long inIndex =
-        highest(gap, log, SegmentNames.OFFSET_INDEX, OFFSET_ENTRY_BYTES, OFFSET_IN_OFFSET_ENTRY);
+        highestIndexedOffset(
+            gap, log, SegmentNames.OFFSET_INDEX, OFFSET_ENTRY_BYTES, OFFSET_IN_OFFSET_ENTRY);
     long inTimeIndex =
-        highest(gap, log, SegmentNames.TIME_INDEX, TIME_ENTRY_BYTES, OFFSET_IN_TIME_ENTRY);
+        highestIndexedOffset(
+            gap, log, SegmentNames.TIME_INDEX, TIME_ENTRY_BYTES, OFFSET_IN_TIME_ENTRY);
     long last = Math.max(inIndex, inTimeIndex);
     return last < 0 ? OptionalLong.empty() : OptionalLong.of(last);
   }
@@ -36,7 +39,7 @@ final class BrokerIndexCheck {
   /** The missing offsets {@code [startOffset, endOffset)} of the segment at {@code baseOffset}. */
   record OffsetGap(long baseOffset, long startOffset, long endOffset) {}
 
-  private static long highest(
+  private static long highestIndexedOffset(
       OffsetGap gap, Path log, String suffix, int entryBytes, int offsetFieldPosition) {
     String name = String.valueOf(log.getFileName());
     Path file =

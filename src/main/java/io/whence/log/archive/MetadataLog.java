@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Reads partition counts from a KRaft metadata log: the latest snapshot, then the records after it.
  * Immutable once read.
  *
- * <p>Each record value starts with three bytes: the frame version (always 1), the record type and the record version. The following fields come next:
+ * <p>Each record value starts with three bytes: the frame version (always 1), the record type and
+ * the record version. The following fields come next:
  *
  * <pre>
  *   TopicRecord        compact string name, topic ID
@@ -63,7 +64,10 @@ public final class MetadataLog {
     return log;
   }
 
-  /** Returns the partition count, or 0 if unknown. The topic is looked up by ID if one is given, and otherwise by name. */
+  /**
+   * Returns the partition count, or 0 if unknown. The topic is looked up by ID if one is given, and
+   * otherwise by name.
+   */
   public int partitionCount(String topic, @Nullable TopicId id) {
     TopicId key = id == null ? ids.get(topic) : id;
     return key == null ? 0 : counts.getOrDefault(key, 0);

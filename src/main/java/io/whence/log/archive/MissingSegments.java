@@ -17,18 +17,19 @@ import java.util.stream.Stream;
 /**
  * Finds offsets that the broker had but that are missing from the archive (the copy of its log
  * directory). An offset gap alone does not prove that data is missing, because compaction and
- * retention also leave gaps. This class therefore reports offsets as missing only if a checkpoint shows that the broker had them, or if an index file exists without its segment.
+ * retention also leave gaps. This class therefore reports offsets as missing only if a checkpoint
+ * shows that the broker had them, or if an index file exists without its segment.
  */
 final class MissingSegments {
   private final Path directory;
-  private final ArchiveLoadOptions rules;
+  private final ArchiveLoadOptions options;
 
   /** Base offsets of index files that have no segment. */
   private final TreeSet<Long> orphanedIndexes = new TreeSet<>();
 
   MissingSegments(Path directory, ArchiveLoadOptions options) throws IOException {
     this.directory = directory;
-    this.rules = options;
+    this.options = options;
     List<String> names;
     try (Stream<Path> files = Files.list(directory)) {
       names = files.map(file -> String.valueOf(file.getFileName())).toList();
@@ -48,7 +49,8 @@ final class MissingSegments {
   /** Returns the start offset of a log that has no segment files. */
   long startWithoutSegments() {
     return Math.max(
-        rules.logStartOffset().orElse(0), orphanedIndexes.isEmpty() ? 0 : orphanedIndexes.first());
+        options.logStartOffset().orElse(0),
+        orphanedIndexes.isEmpty() ? 0 : orphanedIndexes.first());
   }
 
   /** Returns the offsets missing before the first segment. */
@@ -73,10 +75,11 @@ final class MissingSegments {
    * Returns the broker's log start offset, which with tiered storage is below the first local
    * segment. The checkpointed offset is also below the first segment if retention deleted segments
    * after the checkpoint was written. The leader epoch checkpoint distinguishes the two cases:
-   * retention removes the old entries from that file, whereas deleting the local copy of a tiered segment leaves them in place.
+   * retention removes the old entries from that file, whereas deleting the local copy of a tiered
+   * segment leaves them in place.
    */
   private long tieredLogStart(long firstOffset) {
-    long checkpointed = rules.logStartOffset().orElse(firstOffset);
+    long checkpointed = options.logStartOffset().orElse(firstOffset);
     if (checkpointed >= firstOffset) {
       return checkpointed;
     }
@@ -93,7 +96,7 @@ final class MissingSegments {
   /** Returns the offsets missing between the end of one segment and the base of the next. */
   Optional<Damage> between(long endOffset, long nextBase) {
     return Optional.ofNullable(orphanedIndexes.ceiling(endOffset))
-        .filter(base -> base < nextBase && rules.logStartOffset().orElse(0) < nextBase)
+        .filter(base -> base < nextBase && options.logStartOffset().orElse(0) < nextBase)
         .map(base -> missingFile(base, endOffset, nextBase));
   }
 
@@ -103,7 +106,7 @@ final class MissingSegments {
    * its leader's log.
    */
   Optional<String> unexplainedGap(long endOffset, long nextBase) {
-    long explainedBelow = Math.max(rules.cleanedOffset(), rules.logStartOffset().orElse(0));
+    long explainedBelow = Math.max(options.cleanedOffset(), options.logStartOffset().orElse(0));
     if (nextBase <= Math.max(endOffset, explainedBelow)) {
       return Optional.empty();
     }
@@ -124,13 +127,13 @@ final class MissingSegments {
    * @param truncated whether crash recovery truncated the log, which discards uncommitted records
    */
   long expectedEnd(long foundEnd, boolean truncated) {
-    if (rules.cleanShutdown() && rules.recoveryPoint().isPresent()) {
-      return rules.recoveryPoint().getAsLong();
+    if (options.cleanShutdown() && options.recoveryPoint().isPresent()) {
+      return options.recoveryPoint().getAsLong();
     }
     if (truncated) {
-      return rules.highWatermarkOrZero();
+      return options.highWatermarkOrZero();
     }
-    long checkpointed = Math.max(rules.highWatermarkOrZero(), rules.recoveryPoint().orElse(0));
+    long checkpointed = Math.max(options.highWatermarkOrZero(), options.recoveryPoint().orElse(0));
     if (orphanedIndexes.ceiling(foundEnd) == null) {
       return checkpointed;
     }

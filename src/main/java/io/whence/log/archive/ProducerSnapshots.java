@@ -21,7 +21,8 @@ final class ProducerSnapshots {
    * segment and was open at the newest valid snapshot. A later marker may have ended it.
    *
    * @param firstOffset the base offset of the first segment
-   * @param logEndOffset the log end offset; snapshots at higher offsets were written before the log was truncated, and are ignored
+   * @param logEndOffset the log end offset; snapshots at higher offsets were written before the log
+   *     was truncated, and are ignored
    */
   static Map<Long, Long> openBefore(Path directory, long firstOffset, long logEndOffset)
       throws IOException {

@@ -5,7 +5,8 @@ import io.whence.model.OffsetRange;
 import io.whence.model.WhenceException;
 
 /**
- * Describes a part of a log that cannot be read because it is corrupt, missing or in an unsupported format. Immutable.
+ * Describes a part of a log that cannot be read because it is corrupt, missing or in an unsupported
+ * format. Immutable.
  *
  * @param range the offsets that may be affected
  * @param position the byte position in the file

@@ -16,9 +16,12 @@ public record LeaderEpochs(List<EpochEntry> entries) {
   }
 
   /**
-   * Returns the end offset of the largest known epoch that is at most {@code epoch}. An epoch ends where the next epoch starts. If a client has read records of that epoch at or beyond this offset, those records have since been truncated.
+   * Returns the end offset of the largest known epoch that is at most {@code epoch}. An epoch ends
+   * where the next epoch starts. If a client has read records of that epoch at or beyond this
+   * offset, those records have since been truncated.
    *
-   * @return the exclusive end offset; empty if there is no such epoch, or if it is the latest known epoch
+   * @return the exclusive end offset; empty if there is no such epoch, or if it is the latest known
+   *     epoch
    */
   public OptionalLong endOf(int epoch) {
     for (int i = entries.size() - 2; i >= 0; i--) {

@@ -15,14 +15,17 @@ public interface LogEvents {
   /** Called after the log start offset has advanced. */
   default void trimmed(TopicPartition partition, long logStartOffset, String reason) {}
 
-  /** Called when retention cannot delete a segment because it contains a timestamp in the future. */
+  /**
+   * Called when retention cannot delete a segment because it contains a timestamp in the future.
+   */
   default void retentionBlocked(TopicPartition partition, long baseOffset, long timestampMs) {}
 
   /** Reports a warning, such as a repair during recovery or detected corruption. */
   default void warned(TopicPartition partition, String warning) {}
 
   /**
-   * Called when a reader finds corruption in a .log file that was intact when opened. Reported once per file.
+   * Called when a reader finds corruption in a .log file that was intact when opened. Reported once
+   * per file.
    *
    * @param position the byte position in the file
    */

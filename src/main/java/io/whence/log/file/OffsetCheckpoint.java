@@ -36,7 +36,8 @@ public final class OffsetCheckpoint {
   }
 
   /**
-   * Reads the offsets; empty if the file is missing. If a partition has several entries, the last entry is used.
+   * Reads the offsets; empty if the file is missing. If a partition has several entries, the last
+   * entry is used.
    *
    * @throws CorruptFileException if the file is malformed
    */

@@ -31,7 +31,9 @@ public final class SegmentFile {
 
   private final Object lock = new Object();
 
-  /** Held during fsync. A thread that also needs the log's lock must acquire the log's lock first. */
+  /**
+   * Held during fsync. A thread that also needs the log's lock must acquire the log's lock first.
+   */
   private final Object forceLock = new Object();
 
   private final boolean writable;
@@ -52,7 +54,9 @@ public final class SegmentFile {
   private volatile boolean corruptionReported;
 
   /**
-   * The number of completed writes and truncations. {@code forcedChanges} is the number of them that have been fsynced. The channel stays open until the two counts are equal, because the operating system may not report a failed write to a channel that is opened later.
+   * The number of completed writes and truncations. {@code forcedChanges} is the number of them
+   * that have been fsynced. The channel stays open until the two counts are equal, because the
+   * operating system may not report a failed write to a channel that is opened later.
    */
   @GuardedBy("lock")
   private long changes;
@@ -67,7 +71,7 @@ public final class SegmentFile {
   private volatile @Nullable FileChannel channel;
 
   /** An eviction hint, set on each use and cleared by {@link #closeIfIdle}. */
-  private volatile boolean used;
+  private volatile boolean recentlyUsed;
 
   public SegmentFile(Path path, boolean writable) {
     this(path, writable, Disk.REAL, LogEvents.NOOP);
@@ -127,7 +131,8 @@ public final class SegmentFile {
       } catch (ClosedByInterruptException e) {
         throw e;
       } catch (ClosedChannelException e) {
-        // The channel was closed because another reader was interrupted, or because too many files were open. Reopen it and retry.
+        // The channel was closed because another reader was interrupted, or because too many files
+        // were open. Reopen it and retry.
         target.position(filled);
         if (tries == READ_TRIES) {
           throw e;
@@ -239,8 +244,8 @@ public final class SegmentFile {
    */
   boolean closeIfIdle() throws IOException {
     synchronized (lock) {
-      if (channel != null && (used || activeOperations > 0 || changes != forcedChanges)) {
-        used = false;
+      if (channel != null && (recentlyUsed || activeOperations > 0 || changes != forcedChanges)) {
+        recentlyUsed = false;
         return false;
       }
       close();
@@ -264,7 +269,10 @@ public final class SegmentFile {
     }
   }
 
-  /** Marks a write or truncation as finished. The change is counted only now, because an fsync that began while the change was in progress may not have flushed it. */
+  /**
+   * Marks a write or truncation as finished. The change is counted only now, because an fsync that
+   * began while the change was in progress may not have flushed it.
+   */
   private void endChange() {
     synchronized (lock) {
       activeOperations--;
@@ -273,7 +281,7 @@ public final class SegmentFile {
   }
 
   private FileChannel channel() throws IOException {
-    used = true;
+    recentlyUsed = true;
     FileChannel open = channel;
     // Interrupting one reader closes the channel for all of them.
     if (open != null && open.isOpen()) {

@@ -39,7 +39,8 @@ import java.util.zip.CRC32C;
  * <p>Invariant: a complete backfill ends exactly at the replica's first offset, because recovery
  * treats a gap between segments as a lost file. Only one thread may write at a time.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. The replica's <i>state file</i> stores its {@link FollowedState}.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. The replica's <i>state
+ * file</i> stores its {@link FollowedState}.
  */
 public final class BackfillLog {
   private static final String DIRECTORY = "backfill";
@@ -49,11 +50,11 @@ public final class BackfillLog {
               LogSegment.INDEX_SUFFIXES.stream())
           .toList();
 
-  private final FollowedLog staged;
+  private final FollowedLog stagingLog;
   private final long endOffset;
 
-  private BackfillLog(FollowedLog staged, long endOffset) {
-    this.staged = staged;
+  private BackfillLog(FollowedLog stagingLog, long endOffset) {
+    this.stagingLog = stagingLog;
     this.endOffset = endOffset;
   }
 
@@ -119,7 +120,7 @@ public final class BackfillLog {
   }
 
   public long startOffset() {
-    return staged.firstOffset();
+    return stagingLog.firstOffset();
   }
 
   public long endOffset() {
@@ -127,12 +128,12 @@ public final class BackfillLog {
   }
 
   public FollowPosition position() {
-    return staged.position();
+    return stagingLog.position();
   }
 
   /** Returns the next offset to fetch, without blocking. */
   public long nextOffset() {
-    return staged.snapshot().highWatermark();
+    return stagingLog.snapshot().highWatermark();
   }
 
   public boolean isComplete() {
@@ -147,13 +148,15 @@ public final class BackfillLog {
     while (bytesInRange < in.limit() && batch.wrap(in, bytesInRange).lastOffset() < endOffset) {
       bytesInRange += (int) batch.sizeInBytes();
     }
-    staged.append(in.slice(0, bytesInRange), leaderOffsets);
+    stagingLog.append(in.slice(0, bytesInRange), leaderOffsets);
     if (bytesInRange < in.limit() && !isComplete()) {
-      staged.append(
-          batch.baseOffset() < endOffset ? truncateToRange(batch) : emptyLastBatch(), leaderOffsets);
+      stagingLog.append(
+          batch.baseOffset() < endOffset ? truncateToRange(batch) : emptyLastBatch(),
+          leaderOffsets);
     }
-    // Release the timelines of sealed segments. Their memory is not counted in the memory budget for timelines, and lookups never read a staging log.
-    for (SegmentView view : staged.snapshot().views()) {
+    // Release the timelines of sealed segments. Their memory is not counted in the memory budget
+    // for timelines, and lookups never read a staging log.
+    for (SegmentView view : stagingLog.snapshot().views()) {
       if (view.index().blocks() instanceof StoredBlocks) {
         view.slot().set(Optional.empty());
       }
@@ -166,14 +169,14 @@ public final class BackfillLog {
     if (fault.isPresent()) {
       throw new Damage(
               new OffsetRange(batch.baseOffset(), endOffset),
-              FollowedLoader.nameOf(staged.partition()),
+              FollowedLoader.fetchedDataName(stagingLog.partition()),
               0,
               fault.get().expected(),
               fault.get().found())
           .toException();
     }
     BatchStripper stripper = new BatchStripper(RecordCursor.MAX_DECOMPRESSED_BYTES);
-    stripper.strip(batch, batch.baseOffset(), endOffset - 1, RecordSink.NOTHING);
+    stripper.strip(batch, batch.baseOffset(), endOffset - 1, RecordSink.NO_OP);
     return stripper.bytes();
   }
 
@@ -199,7 +202,7 @@ public final class BackfillLog {
 
   /** Flushes and closes the staged files, so that a later backfill can resume. Idempotent. */
   public void close() throws IOException {
-    staged.close();
+    stagingLog.close();
   }
 
   /** The sealed segments of a complete backfill, with their state and leader epochs. */
@@ -211,10 +214,12 @@ public final class BackfillLog {
    */
   Prefix moveInto(LogContext replica) throws IOException {
     FollowedState state =
-        FollowedState.read(staged.directory(), FollowedLoader.nameOf(staged.partition()))
-            .orElseThrow(() -> new IOException(staged.directory() + ": the state file is missing"));
+        FollowedState.read(
+                stagingLog.directory(), FollowedLoader.fetchedDataName(stagingLog.partition()))
+            .orElseThrow(
+                () -> new IOException(stagingLog.directory() + ": the state file is missing"));
     deletePreviouslyMovedSegments(replica);
-    LogSnapshot log = staged.snapshot();
+    LogSnapshot log = stagingLog.snapshot();
     List<LogSegment> segments = new ArrayList<>();
     long nextBase = endOffset;
     // Move the newest segment first, so that the segments left after a crash still form a valid
@@ -230,7 +235,10 @@ public final class BackfillLog {
     return new Prefix(segments, state, log.leaderEpochs());
   }
 
-  /** Deletes the segments that an earlier, failed attempt left in the replica's directory, below its first offset. */
+  /**
+   * Deletes the segments that an earlier, failed attempt left in the replica's directory, below its
+   * first offset.
+   */
   private void deletePreviouslyMovedSegments(LogContext replica) throws IOException {
     try (Stream<Path> files = Files.list(replica.directory())) {
       for (Path file : files.toList()) {
@@ -249,7 +257,7 @@ public final class BackfillLog {
       throws IOException {
     long base = index.baseOffset();
     for (String suffix : SUFFIXES) {
-      Path file = SegmentNames.path(staged.directory(), base, suffix);
+      Path file = SegmentNames.path(stagingLog.directory(), base, suffix);
       if (Files.exists(file)) {
         Files.move(
             file,
@@ -266,7 +274,7 @@ public final class BackfillLog {
       throw new IOException(path + " changed after it was written");
     }
     segment.closeForAppends();
-    segment.releaseBlocks(replica.environment().memory());
+    segment.releaseBlockIndex(replica.environment().memory());
     return segment;
   }
 }

@@ -16,10 +16,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Stores the timestamp index that READ_COMMITTED lookups use for a sealed segment. It is a {@link TimelineFile} named {@code <base offset>.committed}. Invariant: the file is used only while the segment and its aborted
- * transactions are unchanged. Stateless.
+ * Stores the timestamp index that READ_COMMITTED lookups use for a sealed segment. It is a {@link
+ * TimelineFile} named {@code <base offset>.committed}. Invariant: the file is used only while the
+ * segment and its aborted transactions are unchanged. Stateless.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A segment's <i>committed view</i> has a timeline that excludes the records of aborted transactions, and its <i>uncommitted view</i> includes them.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A segment's <i>committed
+ * view</i> has a timeline that excludes the records of aborted transactions, and its <i>uncommitted
+ * view</i> includes them.
  */
 final class CommittedFile {
 
@@ -27,18 +30,26 @@ final class CommittedFile {
 
   /**
    * Writes the timeline of a segment's committed view. Does nothing unless the timeline is in
-   * memory and the segment's block index (its sparse index of file positions) has been written to disk.
+   * memory and the segment's block index (its sparse index of file positions) has been written to
+   * disk.
    */
   static void write(LogSnapshot log, SegmentView committedView) throws IOException {
     Optional<BlocksSummary> blocks = blocks(committedView);
     Optional<SegmentTimeline> timeline = committedView.timeline();
     if (blocks.isPresent() && timeline.isPresent()) {
       file(log, committedView)
-          .write(committedView.index(), blocks.get(), timeline.get(), startOf(log, committedView));
+          .write(
+              committedView.index(),
+              blocks.get(),
+              timeline.get(),
+              firstReadableOffset(log, committedView));
     }
   }
 
-  /** Reads a segment's committed view, if the file matches the segment and its timeline omits no committed records. */
+  /**
+   * Reads a segment's committed view, if the file matches the segment and its timeline omits no
+   * committed records.
+   */
   static Optional<SegmentView> read(LogSnapshot log, SegmentView uncommittedView) {
     Optional<BlocksSummary> blocks = blocks(uncommittedView);
     if (blocks.isEmpty()) {
@@ -47,7 +58,9 @@ final class CommittedFile {
     return file(log, uncommittedView)
         .read(summary -> true)
         .filter(contents -> contents.summary().blocks().equals(blocks.get()))
-        .filter(contents -> contents.summary().timelineStart() <= startOf(log, uncommittedView))
+        .filter(
+            contents ->
+                contents.summary().timelineStart() <= firstReadableOffset(log, uncommittedView))
         .filter(contents -> contents.timeline().filter(SegmentTimeline::isComplete).isPresent())
         .map(contents -> toCommittedView(uncommittedView, contents));
   }
@@ -67,7 +80,7 @@ final class CommittedFile {
         : Optional.empty();
   }
 
-  private static long startOf(LogSnapshot log, SegmentView view) {
+  private static long firstReadableOffset(LogSnapshot log, SegmentView view) {
     return Math.max(view.index().baseOffset(), log.logStartOffset());
   }
 

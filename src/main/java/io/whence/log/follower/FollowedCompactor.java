@@ -7,9 +7,9 @@ import io.whence.log.segment.CleanedSegment;
 import io.whence.log.segment.CompactionGroup;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
-import io.whence.log.segment.RecordKeeper;
+import io.whence.log.segment.RecordRetentionFilter;
 import io.whence.log.segment.SegmentCleaner;
-import io.whence.log.segment.SegmentSurvey;
+import io.whence.log.segment.SegmentCleaningPlan;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
 import io.whence.record.RecordCursor;
@@ -38,9 +38,11 @@ final class FollowedCompactor {
   private final SegmentCleaner cleaner;
 
   private final LogContext context;
-  private final ReadyContents contents;
+  private final WritableContentsSupplier contents;
 
-  /** Makes a new snapshot of the log visible to readers and returns it. Called with the lock held. */
+  /**
+   * Makes a new snapshot of the log visible to readers and returns it. Called with the lock held.
+   */
   private final Supplier<LogSnapshot> publisher;
 
   /** Counts calls of {@link #interrupt}. */
@@ -48,7 +50,7 @@ final class FollowedCompactor {
 
   /** Supplies the log's contents; called with the lock held. */
   @FunctionalInterface
-  interface ReadyContents {
+  interface WritableContentsSupplier {
     /** Returns the writable contents; a new instance after each reload. */
     FollowedContents get() throws IOException;
   }
@@ -57,7 +59,7 @@ final class FollowedCompactor {
       Object rewriteLock,
       Object lock,
       LogContext context,
-      ReadyContents contents,
+      WritableContentsSupplier contents,
       Supplier<LogSnapshot> publisher) {
     this.rewriteLock = rewriteLock;
     this.lock = lock;
@@ -77,7 +79,7 @@ final class FollowedCompactor {
   /** Records that all log files were deleted; the caller already holds {@code rewriteLock}. */
   void filesDeleted() {
     synchronized (rewriteLock) {
-      cleaner.filesDeleted();
+      cleaner.onAllFilesDeleted();
     }
   }
 
@@ -96,7 +98,7 @@ final class FollowedCompactor {
         sealed = pass.contents().sealAll();
         log = publisher.get();
       }
-      RecordKeeper keeper = (batch, record) -> keeps(log, leader, record);
+      RecordRetentionFilter keeper = (batch, record) -> shouldKeep(log, leader, record);
       return OptionalLong.of(
           SegmentCleaner.compact(
               sealed,
@@ -114,9 +116,9 @@ final class FollowedCompactor {
    * Returns whether to keep a record. Records below the log start are always kept: readers cannot
    * see them, but recovery needs them to find the transactions that began below the log start.
    */
-  private static boolean keeps(LogSnapshot log, LeaderRecords leader, RecordCursor record) {
+  private static boolean shouldKeep(LogSnapshot log, LeaderRecords leader, RecordCursor record) {
     long offset = record.offset();
-    return offset < log.firstOffset() || leader.has(offset, record.timestampMs());
+    return offset < log.firstOffset() || leader.containsRecord(offset, record.timestampMs());
   }
 
   private Cancellation untilInterrupted(int interruptsBefore) {
@@ -141,22 +143,22 @@ final class FollowedCompactor {
     if (!pass.leader().isFromReplicatedLog()) {
       throw new CancellationException("the leader's log was replaced");
     }
-    CompactionGroup remainingGroup = remaining(pass, group);
+    CompactionGroup remainingGroup = withoutDeletedSegments(pass, group);
     while (remainingGroup.needsRewrite()) {
       if (tryReplace(pass, remainingGroup)) {
-        return remainingGroup.droppedCount();
+        return remainingGroup.removedRecordCount();
       }
       // The log start advanced, so the next attempt has fewer segments.
-      remainingGroup = remaining(pass, remainingGroup);
+      remainingGroup = withoutDeletedSegments(pass, remainingGroup);
     }
     return 0;
   }
 
   /** Returns a group with only those segments of {@code group} that are still in the log. */
-  private CompactionGroup remaining(Pass pass, CompactionGroup group) {
+  private CompactionGroup withoutDeletedSegments(Pass pass, CompactionGroup group) {
     CompactionGroup remainingGroup = new CompactionGroup(context.config());
     synchronized (lock) {
-      for (SegmentSurvey survey : group.surveys()) {
+      for (SegmentCleaningPlan survey : group.surveys()) {
         if (pass.contents().segments().contains(List.of(survey.segment()))) {
           remainingGroup.tryAdd(survey);
         }

@@ -24,40 +24,44 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments and transaction state of an open {@link FollowedLog}, the local replica of a Kafka partition. State that cannot be derived from the segments is stored in the <i>state file</i>; see {@link FollowedState}. A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * The segments and transaction state of an open {@link FollowedLog}, the local replica of a Kafka
+ * partition. State that cannot be derived from the segments is stored in the <i>state file</i>; see
+ * {@link FollowedState}. A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  *
- * <p>Replication can start in the middle of a transaction. READ_COMMITTED readers therefore see no replicated records until the leader reports that every transaction that began before the first fetched offset has completed. Not thread-safe;
- * callers hold the log's lock.
+ * <p>Replication can start in the middle of a transaction. READ_COMMITTED readers therefore see no
+ * replicated records until the leader reports that every transaction that began before the first
+ * fetched offset has completed. Not thread-safe; callers hold the log's lock.
  */
 final class FollowedContents {
-  private static final LeaderOffsets NO_ENDS = new LeaderOffsets(0, 0, 0);
+  private static final LeaderOffsets NO_LEADER_OFFSETS = new LeaderOffsets(0, 0, 0);
 
   private final LogContext context;
   private final FollowedSegments segments;
   private final TransactionTracker transactions;
   private final FollowedEpochs epochs;
   private final ReplicaAppender appender;
-  private final ReadCommittedTimelines committed = new ReadCommittedTimelines();
+  private final ReadCommittedTimelines committedTimelines = new ReadCommittedTimelines();
   private final UnreplicatedPrefixTracker prefixTracker;
 
   /** The first offset that was ever fetched. A transaction may have begun before it. */
-  private final long followedFrom;
+  private final long firstFetchedOffset;
 
   private boolean earlierTransactionsComplete;
   private final List<Damage> unknownOutcomes;
 
-  /**
-   * Whether the state file is outdated.
-   */
+  /** Whether the state file is outdated. */
   private boolean stateChanged;
 
-  /** Whether the state file must be rewritten before the next append, because recovery from the outdated file would be incorrect. */
+  /**
+   * Whether the state file must be rewritten before the next append, because recovery from the
+   * outdated file would be incorrect.
+   */
   private boolean mustWriteState;
 
   /** The leader's offsets from the last two Fetch responses. */
-  private LeaderOffsets latestEnds = NO_ENDS;
+  private LeaderOffsets latestLeaderOffsets = NO_LEADER_OFFSETS;
 
-  private LeaderOffsets previousEnds = NO_ENDS;
+  private LeaderOffsets previousLeaderOffsets = NO_LEADER_OFFSETS;
   private @Nullable LogSnapshot lastSnapshot;
 
   private FollowedContents(
@@ -66,7 +70,7 @@ final class FollowedContents {
     this.prefixTracker = prefixTracker;
     this.context = context;
     this.segments = loaded.segments();
-    this.followedFrom = loaded.state().followedFrom();
+    this.firstFetchedOffset = loaded.state().followedFrom();
     this.earlierTransactionsComplete = loaded.state().earlierTransactionsComplete();
     this.unknownOutcomes = new ArrayList<>(loaded.state().unknownOutcomes());
     this.transactions =
@@ -75,7 +79,7 @@ final class FollowedContents {
     for (LogSegment segment : segments.all()) {
       segment.view().index().transactions().forEach(transactions::add);
     }
-    transactions.addUnknown(unknownOutcomes);
+    transactions.addUnknownOutcomes(unknownOutcomes);
     this.epochs = readEpochs();
     this.appender = new ReplicaAppender(context, segments, transactions, epochs, readLastEpoch());
   }
@@ -155,39 +159,39 @@ final class FollowedContents {
   boolean applyLeaderOffsets(LeaderOffsets leaderOffsets) {
     boolean changed = false;
     if (!earlierTransactionsComplete
-        && leaderOffsets.provesCompletedBelow(leaderOffsets.lastStableOffset())
-        && leaderOffsets.lastStableOffset() >= followedFrom) {
+        && leaderOffsets.areTransactionsCompleteBelow(leaderOffsets.lastStableOffset())
+        && leaderOffsets.lastStableOffset() >= firstFetchedOffset) {
       earlierTransactionsComplete = true;
       stateChanged = true;
       changed = true;
     }
     changed |= earlierTransactionsComplete && endTransactionsWithoutMarker(leaderOffsets);
-    changed |= prefixTracker.setStart(leaderOffsets.logStartOffset());
-    previousEnds = latestEnds;
-    latestEnds = leaderOffsets;
+    changed |= prefixTracker.setLeaderLogStartOffset(leaderOffsets.logStartOffset());
+    previousLeaderOffsets = latestLeaderOffsets;
+    latestLeaderOffsets = leaderOffsets;
     return changed;
   }
 
   /**
-   * Ends open transactions whose markers will never arrive, for example after compaction, and
-   * marks their outcome as unknown. The last three Fetch responses must agree, because up to two
-   * can be misleading: one may come from a previous leader, and another may be inconsistent because
-   * the leader reads its last stable offset after its high watermark.
+   * Ends open transactions whose markers will never arrive, for example after compaction, and marks
+   * their outcome as unknown. The last three Fetch responses must agree, because up to two can be
+   * misleading: one may come from a previous leader, and another may be inconsistent because the
+   * leader reads its last stable offset after its high watermark.
    */
   private boolean endTransactionsWithoutMarker(LeaderOffsets leaderOffsets) {
     long highWatermark = leaderOffsets.highWatermark();
     long stableOffset = leaderOffsets.lastStableOffset();
-    for (LeaderOffsets earlier : List.of(latestEnds, previousEnds)) {
+    for (LeaderOffsets earlier : List.of(latestLeaderOffsets, previousLeaderOffsets)) {
       highWatermark = Math.max(highWatermark, earlier.highWatermark());
       stableOffset = Math.min(stableOffset, earlier.lastStableOffset());
     }
     long endOffset = segments.endOffset();
-    if (endOffset < highWatermark || !leaderOffsets.provesCompletedBelow(stableOffset)) {
+    if (endOffset < highWatermark || !leaderOffsets.areTransactionsCompleteBelow(stableOffset)) {
       return false;
     }
     List<Damage> newUnknownOutcomes =
         transactions.endTransactionsWithoutMarker(
-            stableOffset, endOffset, FollowedLoader.nameOf(context.partition()));
+            stableOffset, endOffset, FollowedLoader.fetchedDataName(context.partition()));
     unknownOutcomes.addAll(newUnknownOutcomes);
     stateChanged |= !newUnknownOutcomes.isEmpty();
     return !newUnknownOutcomes.isEmpty();
@@ -203,23 +207,29 @@ final class FollowedContents {
     if (snapshot.hasTransactions()) {
       LogSnapshot previousSnapshot = lastSnapshot;
       if (previousSnapshot != null && !previousSnapshot.hasTransactions()) {
-        committed.begin(previousSnapshot);
+        committedTimelines.initialize(previousSnapshot);
       }
       snapshot =
           segments.snapshot(
-              abortedTransactions, committed.advance(snapshot), unreplicated, epochs.all());
+              abortedTransactions,
+              committedTimelines.advance(snapshot),
+              unreplicated,
+              epochs.all());
     }
     lastSnapshot = snapshot;
     return snapshot;
   }
 
   /**
-   * Returns the first unstable offset (the last stable offset) for the period in which transactions that began before the replica's first offset may still be open. No replicated record is stable during that period. The older, unreplicated offsets are stable up to the leader's last stable offset.
+   * Returns the first unstable offset (the last stable offset) for the period in which transactions
+   * that began before the replica's first offset may still be open. No replicated record is stable
+   * during that period. The older, unreplicated offsets are stable up to the leader's last stable
+   * offset.
    */
   private long firstUnstableOffset(@Nullable UnreplicatedPrefix unreplicated) {
     return unreplicated == null
         ? 0
-        : Math.min(latestEnds.lastStableOffset(), unreplicated.endOffset());
+        : Math.min(latestLeaderOffsets.lastStableOffset(), unreplicated.endOffset());
   }
 
   /** Raises the log start offset, at most to the log end. */
@@ -230,7 +240,7 @@ final class FollowedContents {
     } else {
       state(newLogStartOffset, firstBase).write(context.directory());
     }
-    List<LogSegment> removedSegments = segments.raiseStart(newLogStartOffset);
+    List<LogSegment> removedSegments = segments.raiseLogStartOffset(newLogStartOffset);
     for (LogSegment segment : removedSegments) {
       try {
         CommittedFile.delete(context.directory(), segment.baseOffset());
@@ -251,7 +261,8 @@ final class FollowedContents {
   /**
    * Returns new contents with older segments prepended, or empty if their leader epochs show that
    * the leader's log has diverged. Transactions are replayed from all segment indexes, which
-   * resolves the transactions that span the old and new segments. The change takes effect when the state file is written. If a failure occurs before that, this object remains valid.
+   * resolves the transactions that span the old and new segments. The change takes effect when the
+   * state file is written. If a failure occurs before that, this object remains valid.
    */
   Optional<FollowedContents> prepend(BackfillLog.Prefix prefix) throws IOException {
     long first = segments.logStartOffset();
@@ -259,7 +270,7 @@ final class FollowedContents {
       return Optional.empty();
     }
     FollowedState older = prefix.state();
-    long start = Math.max(older.logStartOffset(), latestEnds.logStartOffset());
+    long start = Math.max(older.logStartOffset(), latestLeaderOffsets.logStartOffset());
     FollowedState state =
         new FollowedState(
             start,
@@ -276,7 +287,7 @@ final class FollowedContents {
             older.logStartOffset());
     FollowedContents merged =
         new FollowedContents(context, new FollowedLoader.Loaded(combined, state), prefixTracker);
-    merged.applyLeaderOffsets(latestEnds);
+    merged.applyLeaderOffsets(latestLeaderOffsets);
     merged.raiseStart(start);
     merged.writeState();
     prefixTracker.shrinkTo(start);
@@ -300,7 +311,8 @@ final class FollowedContents {
   }
 
   /**
-   * Installs a compacted segment. {@code committedView} is its READ_COMMITTED view, if that differs from its READ_UNCOMMITTED view.
+   * Installs a compacted segment. {@code committedView} is its READ_COMMITTED view, if that differs
+   * from its READ_UNCOMMITTED view.
    */
   void replace(List<LogSegment> old, LogSegment replacement, Optional<SegmentView> committedView) {
     for (LogSegment segment : old) {
@@ -312,7 +324,7 @@ final class FollowedContents {
       }
     }
     segments.replace(old, replacement);
-    committed.replace(
+    committedTimelines.replace(
         old.stream().map(LogSegment::baseOffset).toList(), replacement.view(), committedView);
   }
 
@@ -320,11 +332,14 @@ final class FollowedContents {
   void onIndexWritten(LogSegment segment) {
     LogSnapshot log = lastSnapshot;
     if (log != null) {
-      committed.onIndexWritten(log, segment.view());
+      committedTimelines.onIndexWritten(log, segment.view());
     }
   }
 
-  /** Writes the active segment's index and the state file if a checkpoint is due, so that recovery has less data to scan. */
+  /**
+   * Writes the active segment's index and the state file if a checkpoint is due, so that recovery
+   * has less data to scan.
+   */
   void maybeCheckpoint() {
     if (segments.maybeCheckpoint() && stateChanged) {
       try {
@@ -351,7 +366,7 @@ final class FollowedContents {
     FollowedState state =
         new FollowedState(
             logStartOffset,
-            followedFrom,
+            firstFetchedOffset,
             segments.endOffset(),
             earlierTransactionsComplete,
             segments.corruptRanges(),
@@ -361,7 +376,10 @@ final class FollowedContents {
     return openTransactionsRecoverable ? state : state.withEarlierTransactionsUnresolved(firstBase);
   }
 
-  /** Returns the start of the corrupt range that contains an offset, or the offset itself if no corrupt range contains it. */
+  /**
+   * Returns the start of the corrupt range that contains an offset, or the offset itself if no
+   * corrupt range contains it.
+   */
   private long truncationOffset(long offset) {
     for (CorruptRange corrupt : segments.corruptRanges()) {
       OffsetRange range = corrupt.damage().range();
@@ -387,7 +405,7 @@ final class FollowedContents {
     long start = segments.logStartOffset();
     long firstBase = segments.firstBaseOffset(start);
     state(start, firstBase)
-        .with(retainedRanges, stillUnknown)
+        .withRanges(retainedRanges, stillUnknown)
         .withEarlierTransactionsUnresolved(firstBase)
         .write(context.directory());
     new LogTruncator(context).truncate(segments.all(), end);
@@ -397,7 +415,7 @@ final class FollowedContents {
    * Returns the segments whose files have not been renamed for deletion. Also valid after a failed
    * truncation.
    */
-  List<LogSegment> onDisk() {
+  List<LogSegment> segmentsOnDisk() {
     return segments.all().stream()
         .filter(segment -> segment.file().path().toString().endsWith(SegmentNames.LOG))
         .toList();

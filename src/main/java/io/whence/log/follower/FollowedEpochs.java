@@ -34,7 +34,9 @@ final class FollowedEpochs {
     return epochs;
   }
 
-  /** Creates an empty epoch history. The checkpoint file is not modified until an epoch is added. */
+  /**
+   * Creates an empty epoch history. The checkpoint file is not modified until an epoch is added.
+   */
   static FollowedEpochs empty(Path directory) {
     Path path = directory.resolve(LeaderEpochCheckpoint.FILE_NAME);
     return new FollowedEpochs(new LeaderEpochCheckpoint(path), LeaderEpochs.NONE);

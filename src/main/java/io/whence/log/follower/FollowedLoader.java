@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers a {@link FollowedLog}, the local replica of a Kafka partition, from its segments and its state file after a shutdown or crash. It truncates the log at the first
- * corruption, because the data can be fetched again. Not thread-safe; use one loader per directory.
+ * Recovers a {@link FollowedLog}, the local replica of a Kafka partition, from its segments and its
+ * state file after a shutdown or crash. It truncates the log at the first corruption, because the
+ * data can be fetched again. Not thread-safe; use one loader per directory.
  */
 final class FollowedLoader {
   /** Suffixes of the temporary files that recovery deletes. Readers never open these files. */
@@ -43,7 +44,10 @@ final class FollowedLoader {
   private final LogContext context;
   private final List<LogSegment> segments = new ArrayList<>();
 
-  /** The segments that are already open because snapshots still use them, by base offset. They are reused, because a file must not be opened twice. */
+  /**
+   * The segments that are already open because snapshots still use them, by base offset. They are
+   * reused, because a file must not be opened twice.
+   */
   private final Map<Long, LogSegment> openSegments;
 
   private FollowedState state;
@@ -51,7 +55,9 @@ final class FollowedLoader {
   /** Whether the last segment that was loaded can be appended to. */
   private boolean appendable;
 
-  /** Whether recovery has truncated the log, so that all remaining segment files must be deleted. */
+  /**
+   * Whether recovery has truncated the log, so that all remaining segment files must be deleted.
+   */
   private boolean truncated;
 
   private FollowedLoader(LogContext context, FollowedState state, List<LogSegment> openSegments) {
@@ -88,7 +94,9 @@ final class FollowedLoader {
     FollowedState state = FollowedState.startingAt(startOffset);
     boolean hasStateFile = false;
     try {
-      state = FollowedState.read(context.directory(), nameOf(context.partition())).orElse(state);
+      state =
+          FollowedState.read(context.directory(), fetchedDataName(context.partition()))
+              .orElse(state);
       hasStateFile = Files.exists(context.directory().resolve(FollowedState.FILE_NAME));
     } catch (CorruptFileException | IllegalArgumentException e) {
       context.warn("refetching the partition because its checkpoint is corrupt: " + e.getMessage());
@@ -97,8 +105,11 @@ final class FollowedLoader {
     return loader.load(hasStateFile, startOffset);
   }
 
-  /** Returns the name that error messages use in place of a file path when data fetched from the leader is corrupt. */
-  static String nameOf(TopicPartition partition) {
+  /**
+   * Returns the name that error messages use in place of a file path when data fetched from the
+   * leader is corrupt.
+   */
+  static String fetchedDataName(TopicPartition partition) {
     return partition + ", as fetched";
   }
 
@@ -126,7 +137,7 @@ final class FollowedLoader {
       // Write the state first: recovery drops segments that have no state file.
       state.write(context.directory());
     }
-    dropCorruptRangesAfterGap();
+    dropCorruptRangesBeyondLogEnd();
     addAppendableSegment(firstOffset);
     FollowedSegments loaded =
         new FollowedSegments(context, segments, state.corruptRanges(), state.logStartOffset());
@@ -147,14 +158,15 @@ final class FollowedLoader {
   }
 
   /**
-   * Returns whether a segment continues the log. If the segment overlaps the previous segment, or a segment file is missing between the two, the log is truncated before this segment.
+   * Returns whether a segment continues the log. If the segment overlaps the previous segment, or a
+   * segment file is missing between the two, the log is truncated before this segment.
    */
   private boolean continuesLog(long baseOffset) {
     long lastEnd = segments.isEmpty() ? 0 : lastEnd();
     long end =
         segments.isEmpty()
             ? state.logStartOffset()
-            : FollowedSegments.endOf(lastEnd, state.corruptRanges());
+            : FollowedSegments.computeLogEndOffset(lastEnd, state.corruptRanges());
     boolean continuesLog =
         baseOffset >= lastEnd && (baseOffset <= end || baseOffset - end >= MIN_OFFSET_GAP);
     truncated = !continuesLog;
@@ -186,8 +198,8 @@ final class FollowedLoader {
     if (!appendable) {
       segment.closeForAppends();
       repairIndexes(segment);
-      if (segment.releaseBlocks(context.environment().memory())) {
-        segment.releaseTimeline(context.environment().memory());
+      if (segment.releaseBlockIndex(context.environment().memory())) {
+        segment.evictTimelineIfOverBudget(context.environment().memory());
       }
     }
     segments.add(segment);
@@ -227,10 +239,14 @@ final class FollowedLoader {
     }
   }
 
-  /** Deletes all segments if the log ends below its log start offset, which can happen after a crash or corruption. */
+  /**
+   * Deletes all segments if the log ends below its log start offset, which can happen after a crash
+   * or corruption.
+   */
   private void dropBelowStart() throws IOException {
     if (!segments.isEmpty()
-        && FollowedSegments.endOf(lastEnd(), state.corruptRanges()) < state.logStartOffset()) {
+        && FollowedSegments.computeLogEndOffset(lastEnd(), state.corruptRanges())
+            < state.logStartOffset()) {
       for (LogSegment segment : segments) {
         segment.closePermanently();
         drop(segment.baseOffset(), segment.file().path());
@@ -243,7 +259,7 @@ final class FollowedLoader {
    * Discards the corrupt ranges that lie beyond the recovered log. They are detected again when
    * those offsets are refetched.
    */
-  private void dropCorruptRangesAfterGap() {
+  private void dropCorruptRangesBeyondLogEnd() {
     long end = segments.isEmpty() ? state.logStartOffset() : lastEnd();
     List<CorruptRange> retained = new ArrayList<>();
     for (CorruptRange corrupt : state.corruptRanges()) {
@@ -259,7 +275,7 @@ final class FollowedLoader {
             .filter(damage -> damage.range().startOffset() < recoveredEnd)
             .filter(damage -> damage.range().endOffset() > state.logStartOffset())
             .toList();
-    state = state.with(retained, unknownOutcomes);
+    state = state.withRanges(retained, unknownOutcomes);
     if (end < state.endOffset() && !segments.isEmpty()) {
       state = state.withEarlierTransactionsUnresolved(segments.get(0).baseOffset());
     }
@@ -269,7 +285,7 @@ final class FollowedLoader {
     if (segments.isEmpty()) {
       segments.add(LogSegment.create(context, firstOffset));
     } else if (!appendable) {
-      long end = FollowedSegments.endOf(lastEnd(), state.corruptRanges());
+      long end = FollowedSegments.computeLogEndOffset(lastEnd(), state.corruptRanges());
       segments.add(LogSegment.create(context, end));
     }
   }

@@ -21,14 +21,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local replica of a Kafka partition that stores only offsets, timestamps and transaction state. In the class name, "followed" means replicated. Writes are published (made visible to readers) without fsync, because data lost in a crash can be fetched again. Readers use
- * {@link #snapshot} and never block. Thread-safe, but only one thread may write at a time.
+ * A local replica of a Kafka partition that stores only offsets, timestamps and transaction state.
+ * In the class name, "followed" means replicated. Writes are published (made visible to readers)
+ * without fsync, because data lost in a crash can be fetched again. Readers use {@link #snapshot}
+ * and never block. Thread-safe, but only one thread may write at a time.
  *
  * <p>Invariants: snapshots are unaffected by later truncation. The high watermark equals the fetch
  * position, and every replicated record below it is either present or covered by a {@link
  * io.whence.log.file.Damage}. The last stable offset decreases only on truncation or restart.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>watch</i> is a listener that waits for a record at or after a target time.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>watch</i> is a listener
+ * that waits for a record at or after a target time.
  */
 public final class FollowedLog {
   private final Object lock = new Object();
@@ -69,7 +72,8 @@ public final class FollowedLog {
     this.context = context;
     this.prefixTracker = new UnreplicatedPrefixTracker(source);
     this.contents = FollowedContents.load(context, startOffset, List.of(), prefixTracker);
-    // Use the stored log start offset if it is lower. Otherwise a truncation that deletes every segment would restart the log at a higher offset.
+    // Use the stored log start offset if it is lower. Otherwise a truncation that deletes every
+    // segment would restart the log at a higher offset.
     this.startOffset = Math.min(startOffset, contents.segments().logStartOffset());
     this.snapshot = contents.snapshot();
     this.compactor =
@@ -136,8 +140,10 @@ public final class FollowedLog {
   }
 
   /**
-   * Records that the leader's older, unreplicated records all have timestamps below {@code timestampBoundMs}. This bound applies to the offsets below {@code endOffset} or below this replica's first offset, whichever is lower. Lookups of timestamps at or above the bound can then use the replica alone. The bound is valid until {@link #restartAt} is
-   * called.
+   * Records that the leader's older, unreplicated records all have timestamps below {@code
+   * timestampBoundMs}. This bound applies to the offsets below {@code endOffset} or below this
+   * replica's first offset, whichever is lower. Lookups of timestamps at or above the bound can
+   * then use the replica alone. The bound is valid until {@link #restartAt} is called.
    */
   public void setPrefixTimestampBound(long endOffset, long timestampBoundMs) {
     synchronized (lock) {
@@ -196,14 +202,16 @@ public final class FollowedLog {
   }
 
   /**
-   * Appends and publishes record batches, which must be in message format v2 and in offset order. Skips a partial trailing batch and records below
-   * the fetch position, and preserves offset gaps. An unreadable batch is recorded as corrupt and
-   * skipped.
+   * Appends and publishes record batches, which must be in message format v2 and in offset order.
+   * Skips a partial trailing batch and records below the fetch position, and preserves offset gaps.
+   * An unreadable batch is recorded as corrupt and skipped.
    *
    * @param batches the fetched batches; the buffer's position and limit are not modified
    * @param leaderOffsets the leader's offsets from the same Fetch response
    * @throws IOException if a write fails; earlier batches stay in the log
-   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the start of the next batch cannot be determined, in which case earlier batches stay in the log; {@code DRAINING} or {@code STALE_TOPIC} if the log is closed
+   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the start of the
+   *     next batch cannot be determined, in which case earlier batches stay in the log; {@code
+   *     DRAINING} or {@code STALE_TOPIC} if the log is closed
    */
   public void append(ByteBuffer batches, LeaderOffsets leaderOffsets) throws IOException {
     try {
@@ -217,7 +225,7 @@ public final class FollowedLog {
         contents.maybeCheckpoint();
       }
     } finally {
-      watchers.notifyReached(snapshot);
+      watchers.notifyMatchingListeners(snapshot);
     }
   }
 
@@ -229,7 +237,7 @@ public final class FollowedLog {
         publish();
       }
     }
-    watchers.notifyReached(snapshot);
+    watchers.notifyMatchingListeners(snapshot);
   }
 
   /**
@@ -264,7 +272,7 @@ public final class FollowedLog {
       if (logStartOffset <= contents.segments().logStartOffset()) {
         return;
       }
-      prefixTracker.setStart(logStartOffset);
+      prefixTracker.setLeaderLogStartOffset(logStartOffset);
       if (logStartOffset <= contents.position().nextOffset()) {
         contents.raiseStart(logStartOffset);
         publish();
@@ -293,12 +301,12 @@ public final class FollowedLog {
     backfill.close();
     compactor.interrupt();
     synchronized (rewriteLock) {
-      if (!adjoins(backfill)) {
+      if (!directlyFollows(backfill)) {
         return false;
       }
       BackfillLog.Prefix prefix = backfill.moveInto(context);
       synchronized (lock) {
-        if (!adjoins(backfill)) {
+        if (!directlyFollows(backfill)) {
           return false;
         }
         storeCommittedTimeline();
@@ -316,7 +324,9 @@ public final class FollowedLog {
   }
 
   /**
-   * Seals the active segment if it may contain aborted records. Sealing stores the segment's READ_COMMITTED timeline, so that {@link #prepend} does not have to rescan the segment while it holds the lock.
+   * Seals the active segment if it may contain aborted records. Sealing stores the segment's
+   * READ_COMMITTED timeline, so that {@link #prepend} does not have to rescan the segment while it
+   * holds the lock.
    */
   @GuardedBy("lock")
   private void storeCommittedTimeline() throws IOException {
@@ -326,24 +336,28 @@ public final class FollowedLog {
     }
   }
 
-  private boolean adjoins(BackfillLog backfill) {
+  private boolean directlyFollows(BackfillLog backfill) {
     return canPrepend() && backfill.nextOffset() == firstOffset();
   }
 
   /**
-   * Deletes the segments at the start of the log that are older than {@code cutoffMs}. Call this only after the
-   * leader's log start offset is known. Otherwise their records would appear to have been deleted from Kafka too.
+   * Deletes the segments at the start of the log that are older than {@code cutoffMs}. Call this
+   * only after the leader's log start offset is known. Otherwise their records would appear to have
+   * been deleted from Kafka too.
    */
   public void expireBefore(long cutoffMs) throws IOException {
     synchronized (lock) {
-      ReplicaRetention.roll(writableContents(), cutoffMs);
-      if (ReplicaRetention.drop(contents, prefixTracker, publish(), cutoffMs)) {
+      ReplicaRetention.rollIfExpired(writableContents(), cutoffMs);
+      if (ReplicaRetention.deleteExpiredSegments(contents, prefixTracker, publish(), cutoffMs)) {
         publish();
       }
     }
   }
 
-  /** Removes the records below the log start offset from the first segment's timeline. Call this after loading a timeline. */
+  /**
+   * Removes the records below the log start offset from the first segment's timeline. Call this
+   * after loading a timeline.
+   */
   public void trimLoadedTimeline() {
     synchronized (lock) {
       if (closeReason == null && !needsReload && contents.segments().trimToLogStart()) {
@@ -356,11 +370,12 @@ public final class FollowedLog {
    * Removes records that the leader has compacted, keeping transaction markers. Appends continue
    * and existing snapshots are unaffected.
    *
-   * @param leader reports which records the leader still has, and is queried in offset order; only one compaction pass may run at a time
+   * @param leader reports which records the leader still has, and is queried in offset order; only
+   *     one compaction pass may run at a time
    * @return the number of records removed, or empty if the pass was cancelled by a truncation, a
    *     restart or a replacement of the leader's log
-   * @throws IOException if a write fails or it cannot be verified that the leader's log is still the log that was replicated;
-   *     the log stays valid
+   * @throws IOException if a write fails or it cannot be verified that the leader's log is still
+   *     the log that was replicated; the log stays valid
    * @throws WhenceException if the log is unreadable, or closed (see {@link #append})
    */
   public OptionalLong removeCompactedRecords(LeaderRecords leader) throws IOException {
@@ -368,7 +383,9 @@ public final class FollowedLog {
   }
 
   /**
-   * Registers a listener that is called when newly published records may be at or after {@code targetMs}. It is also called when the log is closed by {@link #abandon}. Take the {@link #snapshot} after registering to avoid missing records.
+   * Registers a listener that is called when newly published records may be at or after {@code
+   * targetMs}. It is also called when the log is closed by {@link #abandon}. Take the {@link
+   * #snapshot} after registering to avoid missing records.
    *
    * @param onRecords runs on the appending thread, outside the lock; must not block
    */
@@ -438,7 +455,8 @@ public final class FollowedLog {
 
   @GuardedBy("lock")
   private void reload() throws IOException {
-    contents = FollowedContents.load(context, startOffset, contents.onDisk(), prefixTracker);
+    contents =
+        FollowedContents.load(context, startOffset, contents.segmentsOnDisk(), prefixTracker);
     needsReload = false;
     publish();
     watchers.renotifyFrom(snapshot.highWatermark());

@@ -22,9 +22,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments and corrupt (unreadable) offset ranges of a {@link FollowedLog}, which is the local replica of a Kafka partition.
+ * The segments and corrupt (unreadable) offset ranges of a {@link FollowedLog}, which is the local
+ * replica of a Kafka partition.
  *
- * <p>Invariant: the log end offset is the end of the last segment or, if corrupt ranges come directly after that segment, the end of those ranges. Not thread-safe; callers hold the log's lock.
+ * <p>Invariant: the log end offset is the end of the last segment or, if corrupt ranges come
+ * directly after that segment, the end of those ranges. Not thread-safe; callers hold the log's
+ * lock.
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
@@ -35,8 +38,11 @@ final class FollowedSegments extends LogSegments {
 
   private long endOffset;
 
-  /** The {@link Damage} (description of the corruption) of each corrupt range, cached for use in snapshots. Cleared whenever the ranges change. */
-  private Optional<List<Damage>> damages = Optional.empty();
+  /**
+   * The {@link Damage} (description of the corruption) of each corrupt range, cached for use in
+   * snapshots. Cleared whenever the ranges change.
+   */
+  private Optional<List<Damage>> cachedDamages = Optional.empty();
 
   /**
    * Creates the segment list. The corrupt ranges must be in offset order and adjacent to the
@@ -50,7 +56,7 @@ final class FollowedSegments extends LogSegments {
     super(segments, logStartOffset);
     this.context = context;
     this.corruptRanges = new ArrayList<>(corruptRanges);
-    this.endOffset = endOf(active().nextOffset(), corruptRanges);
+    this.endOffset = computeLogEndOffset(active().nextOffset(), corruptRanges);
     trimToLogStart();
   }
 
@@ -58,7 +64,7 @@ final class FollowedSegments extends LogSegments {
    * Returns the log end offset: the last segment's end, extended over any corrupt ranges that
    * directly follow it. The ranges must be in offset order.
    */
-  static long endOf(long nextOffset, List<CorruptRange> corruptRanges) {
+  static long computeLogEndOffset(long nextOffset, List<CorruptRange> corruptRanges) {
     long end = nextOffset;
     for (CorruptRange corrupt : corruptRanges) {
       if (corrupt.damage().range().startOffset() <= end) {
@@ -92,7 +98,8 @@ final class FollowedSegments extends LogSegments {
   }
 
   /**
-   * Returns a snapshot of all written data. {@code prefix} describes the leader's records that precede this replica's first offset, and is null if there are none.
+   * Returns a snapshot of all written data. {@code prefix} describes the leader's records that
+   * precede this replica's first offset, and is null if there are none.
    */
   LogSnapshot snapshot(
       AbortedTransactions transactions,
@@ -101,12 +108,13 @@ final class FollowedSegments extends LogSegments {
       LeaderEpochs epochs) {
 
     List<Damage> currentDamages =
-        damages.orElseGet(() -> corruptRanges.stream().map(CorruptRange::damage).toList());
-    damages = Optional.of(currentDamages);
+        cachedDamages.orElseGet(() -> corruptRanges.stream().map(CorruptRange::damage).toList());
+    cachedDamages = Optional.of(currentDamages);
     return new LogSnapshot(
         sealedTable(),
         active().view(),
-        new LogExtent(prefix == null ? logStartOffset : prefix.startOffset(), endOffset, prefix, epochs),
+        new LogExtent(
+            prefix == null ? logStartOffset : prefix.startOffset(), endOffset, prefix, epochs),
         transactions,
         currentDamages,
         committedTimelines);
@@ -120,7 +128,7 @@ final class FollowedSegments extends LogSegments {
   /** Appends an unreadable offset range. */
   void addCorruptRange(CorruptRange unreadable) {
     corruptRanges.add(unreadable);
-    damages = Optional.empty();
+    cachedDamages = Optional.empty();
     endOffset = unreadable.damage().range().endOffset();
   }
 
@@ -129,7 +137,7 @@ final class FollowedSegments extends LogSegments {
     LogSegment previous = active();
     LogSegment next = LogSegment.create(context, baseOffset);
     segments.add(next);
-    invalidateTable();
+    invalidateSealedTable();
     if (previous.isEmpty()) {
       segments.remove(previous);
       context.deleteLater(previous);
@@ -147,15 +155,18 @@ final class FollowedSegments extends LogSegments {
   }
 
   @Override
-  public List<LogSegment> raiseStart(long newLogStartOffset) {
-    List<LogSegment> removedSegments = super.raiseStart(newLogStartOffset);
+  public List<LogSegment> raiseLogStartOffset(long newLogStartOffset) {
+    List<LogSegment> removedSegments = super.raiseLogStartOffset(newLogStartOffset);
     corruptRanges.removeIf(corrupt -> corrupt.damage().range().endOffset() <= newLogStartOffset);
-    damages = Optional.empty();
+    cachedDamages = Optional.empty();
     trimToLogStart();
     return removedSegments;
   }
 
-  /** Removes the records below the log start offset from the first segment's timeline, if that timeline is in memory. Returns whether the timeline changed. */
+  /**
+   * Removes the records below the log start offset from the first segment's timeline, if that
+   * timeline is in memory. Returns whether the timeline changed.
+   */
   boolean trimToLogStart() {
     LogSegment first = segments.get(0);
     if (logStartOffset <= first.baseOffset() || first.view().slot().isUntrimmable(logStartOffset)) {
@@ -168,11 +179,14 @@ final class FollowedSegments extends LogSegments {
       return false;
     }
     first.setTimeline(trimmed.get(), logStartOffset);
-    invalidateTable();
+    invalidateSealedTable();
     return true;
   }
 
-  /** Writes the active segment's index to disk if a checkpoint is due, so that recovery has less data to scan. Returns whether a checkpoint was due. */
+  /**
+   * Writes the active segment's index to disk if a checkpoint is due, so that recovery has less
+   * data to scan. Returns whether a checkpoint was due.
+   */
   boolean maybeCheckpoint() {
     boolean isDue = active().isCheckpointDue(context.environment().checkpointBytes());
     if (isDue) {

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The persistent state of a replica (a "followed" log) that cannot be derived from its segments. Immutable.
+ * The persistent state of a replica (a "followed" log) that cannot be derived from its segments.
+ * Immutable.
  *
  * <p>The state is stored in a text file with three kinds of lines:
  *
@@ -25,13 +26,17 @@ import java.util.Optional;
  *   unknown START_OFFSET END_OFFSET - EXPECTED FOUND
  * </pre>
  *
- * <p>A {@code poison} line describes a corrupt (unreadable) offset range, and an {@code unknown} line describes a range whose transaction outcome is unknown. End offsets are exclusive, and a dash marks an empty field. EXPECTED and FOUND are URL-encoded descriptions of the expected and the actual data. In memory, a {@link Damage} holds the range and both descriptions.
+ * <p>A {@code poison} line describes a corrupt (unreadable) offset range, and an {@code unknown}
+ * line describes a range whose transaction outcome is unknown. End offsets are exclusive, and a
+ * dash marks an empty field. EXPECTED and FOUND are URL-encoded descriptions of the expected and
+ * the actual data. In memory, a {@link Damage} holds the range and both descriptions.
  *
  * @param logStartOffset the earliest offset that a client may read, inclusive
  * @param followedFrom the first offset that was ever fetched
  * @param endOffset the log end offset when this state was written
  * @param earlierTransactionsComplete whether all transactions that began below {@code followedFrom}
- *     are known to be complete; valid only if the current log end offset is at least {@code endOffset}
+ *     are known to be complete; valid only if the current log end offset is at least {@code
+ *     endOffset}
  * @param corruptRanges the unreadable ranges, ordered by offset
  * @param unknownOutcomes the ranges whose transaction outcome is unknown
  */
@@ -44,10 +49,10 @@ record FollowedState(
     List<Damage> unknownOutcomes) {
   static final String FILE_NAME = "followed-checkpoint";
 
-  private static final int FIELDS = 6;
-  private static final String START = "start";
-  private static final String POISON = "poison";
-  private static final String UNKNOWN = "unknown";
+  private static final int FIELDS_PER_LINE = 6;
+  private static final String START_KEYWORD = "start";
+  private static final String CORRUPT_RANGE_KEYWORD = "poison";
+  private static final String UNKNOWN_OUTCOME_KEYWORD = "unknown";
   private static final String EMPTY_FIELD = "-";
 
   FollowedState {
@@ -55,7 +60,10 @@ record FollowedState(
     unknownOutcomes = List.copyOf(unknownOutcomes);
   }
 
-  /** The offsets of an unreadable batch. The leader epoch is taken from the batch header, and is negative if the header has none. */
+  /**
+   * The offsets of an unreadable batch. The leader epoch is taken from the batch header, and is
+   * negative if the header has none.
+   */
   record CorruptRange(Damage damage, int leaderEpoch) {}
 
   /** Returns the state of a new, empty replica. */
@@ -74,18 +82,20 @@ record FollowedState(
     FollowedState state = null;
     List<CorruptRange> corruptRanges = new ArrayList<>();
     List<Damage> unknownOutcomes = new ArrayList<>();
-    for (Line line : CheckpointLines.read(file, FIELDS)) {
+    for (Line line : CheckpointLines.read(file, FIELDS_PER_LINE)) {
       switch (line.text(0)) {
-        case START -> state = start(line);
-        case POISON -> corruptRanges.add(new CorruptRange(damage(line, logName), epoch(line)));
-        case UNKNOWN -> unknownOutcomes.add(damage(line, logName));
+        case START_KEYWORD -> state = parseStartLine(line);
+        case CORRUPT_RANGE_KEYWORD ->
+            corruptRanges.add(new CorruptRange(parseDamage(line, logName), parseEpoch(line)));
+        case UNKNOWN_OUTCOME_KEYWORD -> unknownOutcomes.add(parseDamage(line, logName));
         default -> throw line.corrupt("start, poison or unknown", "'" + line.text(0) + "'");
       }
     }
-    return Optional.ofNullable(state).map(start -> start.with(corruptRanges, unknownOutcomes));
+    return Optional.ofNullable(state)
+        .map(start -> start.withRanges(corruptRanges, unknownOutcomes));
   }
 
-  private static FollowedState start(Line line) {
+  private static FollowedState parseStartLine(Line line) {
     return new FollowedState(
         line.number(1, Long.MAX_VALUE),
         line.number(2, Long.MAX_VALUE),
@@ -95,7 +105,7 @@ record FollowedState(
         List.of());
   }
 
-  FollowedState with(List<CorruptRange> newCorruptRanges, List<Damage> newUnknownOutcomes) {
+  FollowedState withRanges(List<CorruptRange> newCorruptRanges, List<Damage> newUnknownOutcomes) {
     return new FollowedState(
         logStartOffset,
         followedFrom,
@@ -106,10 +116,11 @@ record FollowedState(
   }
 
   /**
-   * Returns the state to use after part of the log was lost. The lost part may have contained a commit or abort marker, so earlier transactions can no longer be assumed to be complete.
+   * Returns the state to use after part of the log was lost. The lost part may have contained a
+   * commit or abort marker, so earlier transactions can no longer be assumed to be complete.
    *
-   * @param firstBaseOffset the first segment's base offset; recovery cannot detect transactions that
-   *     began below it
+   * @param firstBaseOffset the first segment's base offset; recovery cannot detect transactions
+   *     that began below it
    */
   FollowedState withEarlierTransactionsUnresolved(long firstBaseOffset) {
     return new FollowedState(
@@ -121,7 +132,7 @@ record FollowedState(
         unknownOutcomes);
   }
 
-  private static Damage damage(Line line, String logName) {
+  private static Damage parseDamage(Line line, String logName) {
     long from = line.number(1, Long.MAX_VALUE);
     OffsetRange range = new OffsetRange(from, Math.max(from, line.number(2, Long.MAX_VALUE)));
     try {
@@ -131,7 +142,7 @@ record FollowedState(
     }
   }
 
-  private static int epoch(Line line) {
+  private static int parseEpoch(Line line) {
     return line.text(3).equals(EMPTY_FIELD)
         ? FollowPosition.NO_EPOCH
         : (int) line.number(3, Integer.MAX_VALUE);
@@ -143,19 +154,21 @@ record FollowedState(
     lines.add(
         String.join(
             " ",
-            START,
+            START_KEYWORD,
             Long.toString(logStartOffset),
             Long.toString(followedFrom),
             Long.toString(endOffset),
             earlierTransactionsComplete ? "1" : "0",
             EMPTY_FIELD));
     corruptRanges.forEach(
-        corrupt -> lines.add(line(POISON, corrupt.damage(), corrupt.leaderEpoch())));
-    unknownOutcomes.forEach(damage -> lines.add(line(UNKNOWN, damage, FollowPosition.NO_EPOCH)));
+        corrupt ->
+            lines.add(formatLine(CORRUPT_RANGE_KEYWORD, corrupt.damage(), corrupt.leaderEpoch())));
+    unknownOutcomes.forEach(
+        damage -> lines.add(formatLine(UNKNOWN_OUTCOME_KEYWORD, damage, FollowPosition.NO_EPOCH)));
     CheckpointLines.write(new AtomicFile(directory.resolve(FILE_NAME)), lines);
   }
 
-  private static String line(String kind, Damage damage, int epoch) {
+  private static String formatLine(String kind, Damage damage, int epoch) {
     return String.join(
         " ",
         kind,

@@ -21,13 +21,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Truncates a {@link FollowedLog}, the local replica of a Kafka partition. The retained part of the truncated segment is copied to a new file, so readers of existing log snapshots are unaffected.
+ * Truncates a {@link FollowedLog}, the local replica of a Kafka partition. The retained part of the
+ * truncated segment is copied to a new file, so readers of existing log snapshots are unaffected.
  *
  * <p>Invariant: after a crash, the files hold a prefix of the old log. Not thread-safe; callers
  * hold the log's lock.
  */
 final class LogTruncator {
-  private static final int COPY_BYTES = 1 << 20;
+  private static final int COPY_BUFFER_BYTES = 1 << 20;
 
   private final LogContext context;
 
@@ -38,7 +39,8 @@ final class LogTruncator {
   /**
    * Removes every batch with an offset at or above {@code endOffset}.
    *
-   * @param segments the segments in base offset order; these objects are out of date after this call, and the caller may only call {@link LogSegment#file} on them
+   * @param segments the segments in base offset order; these objects are out of date after this
+   *     call, and the caller may only call {@link LogSegment#file} on them
    */
   void truncate(List<LogSegment> segments, long endOffset) throws IOException {
     for (int i = segments.size() - 1; i >= 0; i--) {
@@ -49,7 +51,7 @@ final class LogTruncator {
       CommittedFile.delete(context.directory(), segment.baseOffset());
       int position = segment.baseOffset() < endOffset ? positionOf(segment, endOffset) : 0;
       if (position > 0) {
-        shorten(segment, position);
+        truncateSegment(segment, position);
         return;
       }
       context.deleteLater(segment);
@@ -66,9 +68,9 @@ final class LogTruncator {
     }
     int position = blocks.position(block);
     int end = index.endPosition(blocks, block);
-    BatchHeaders headers = new BatchHeaders(segment.file());
+    BatchHeaderReader headers = new BatchHeaderReader(segment.file());
     while (position < end) {
-      RecordBatch batch = headers.at(position);
+      RecordBatch batch = headers.readAt(position);
       if (batch.lastOffset() >= offset) {
         return position;
       }
@@ -83,10 +85,10 @@ final class LogTruncator {
     BlockIndex blocks = index.blocks().load();
     int epoch = FollowPosition.NO_EPOCH;
     if (blocks.blockCount() > 0) {
-      BatchHeaders headers = new BatchHeaders(segment.file());
+      BatchHeaderReader headers = new BatchHeaderReader(segment.file());
       int position = blocks.position(blocks.blockCount() - 1);
       while (position < index.sizeBytes()) {
-        RecordBatch batch = headers.at(position);
+        RecordBatch batch = headers.readAt(position);
         epoch = batch.partitionLeaderEpoch();
         position += (int) batch.sizeInBytes();
       }
@@ -95,12 +97,12 @@ final class LogTruncator {
   }
 
   /** Reads batch headers from a segment file into a reused buffer. */
-  private record BatchHeaders(SegmentFile file, ByteBuffer header, RecordBatch batch) {
-    BatchHeaders(SegmentFile file) {
+  private record BatchHeaderReader(SegmentFile file, ByteBuffer header, RecordBatch batch) {
+    BatchHeaderReader(SegmentFile file) {
       this(file, ByteBuffer.allocate(BatchFormat.RECORDS), new RecordBatch());
     }
 
-    RecordBatch at(int position) {
+    RecordBatch readAt(int position) {
       file.read(position, BatchFormat.RECORDS, header);
       batch.wrap(header, 0);
       if (batch.magic() != BatchFormat.MAGIC_V2 || batch.sizeInBytes() < BatchFormat.RECORDS) {
@@ -111,7 +113,7 @@ final class LogTruncator {
     }
   }
 
-  private void shorten(LogSegment segment, int sizeBytes) throws IOException {
+  private void truncateSegment(LogSegment segment, int sizeBytes) throws IOException {
     Path log = segment.file().path();
     Path copy = log.resolveSibling(log.getFileName() + SegmentNames.CLEANED);
     copyPrefix(segment.file(), sizeBytes, copy);
@@ -121,7 +123,7 @@ final class LogTruncator {
   }
 
   private static void copyPrefix(SegmentFile from, int sizeBytes, Path to) throws IOException {
-    ByteBuffer chunk = ByteBuffer.allocate(Math.min(sizeBytes, COPY_BYTES));
+    ByteBuffer chunk = ByteBuffer.allocate(Math.min(sizeBytes, COPY_BUFFER_BYTES));
     try (FileChannel out =
         FileChannel.open(
             to,

@@ -21,17 +21,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the READ_COMMITTED timelines of a replica that contains transactions. A <i>timeline</i> is a segment's exact timestamp-to-offset index. A READ_COMMITTED timeline omits aborted records, and covers only <i>stable</i> records, which are those below the last stable offset.
+ * Maintains the READ_COMMITTED timelines of a replica that contains transactions. A <i>timeline</i>
+ * is a segment's exact timestamp-to-offset index. A READ_COMMITTED timeline omits aborted records,
+ * and covers only <i>stable</i> records, which are those below the last stable offset.
  *
- * <p>The timelines are extended as the last stable offset advances, so only newly stable records are read. A fully stable segment without aborted records uses its ordinary, unfiltered timeline. Not thread-safe; callers hold the
- * log's lock.
+ * <p>The timelines are extended as the last stable offset advances, so only newly stable records
+ * are read. A fully stable segment without aborted records uses its ordinary, unfiltered timeline.
+ * Not thread-safe; callers hold the log's lock.
  */
 final class ReadCommittedTimelines {
   /** The views of stable segments that contain aborted records, by base offset. */
   private final Map<Long, SegmentView> viewsWithAborts = new HashMap<>();
 
   /** The segment that contains the last stable offset. Its timeline is still being built. */
-  private @Nullable GrowingSegment growing;
+  private @Nullable GrowingSegment growingSegment;
 
   /** The offset up to which the timelines are built. */
   private long builtEndOffset;
@@ -61,27 +64,29 @@ final class ReadCommittedTimelines {
   }
 
   /** Initializes the timelines from the last snapshot taken before the first transaction. */
-  void begin(LogSnapshot log) {
+  void initialize(LogSnapshot log) {
     SegmentView last = log.segment(log.segmentCount() - 1);
     last.timeline()
         .ifPresent(
             timeline -> {
-              growing = new GrowingSegment(last.index(), timeline);
+              growingSegment = new GrowingSegment(last.index(), timeline);
               builtEndOffset = log.highWatermark();
             });
   }
 
   /**
-   * Adds the records that became stable since the last call, and returns a {@link TimelineSearch} for looking up timestamps in all READ_COMMITTED timelines. Returns null if reading the log fails.
+   * Adds the records that became stable since the last call, and returns a {@link TimelineSearch}
+   * for looking up timestamps in all READ_COMMITTED timelines. Returns null if reading the log
+   * fails.
    */
   @Nullable TimelineSearch advance(LogSnapshot log) {
     try {
       trimToLogStart(log);
-      readStable(log);
-      return search(log);
+      indexStableRecords(log);
+      return createSearch(log);
     } catch (WhenceException e) {
       // The timeline may be partly updated, so the next call rebuilds the whole segment.
-      growing = null;
+      growingSegment = null;
       builtEndOffset = 0;
       return null; // Lookups fall back to reading the log and report the error.
     }
@@ -128,22 +133,29 @@ final class ReadCommittedTimelines {
   }
 
   /**
-   * Replaces segments with their compacted replacement. If {@code committedView} is empty but the replacement contains aborted records, the next call to {@link #advance} builds the view.
+   * Replaces segments with their compacted replacement. If {@code committedView} is empty but the
+   * replacement contains aborted records, the next call to {@link #advance} builds the view.
    */
-  void replace(List<Long> replacedBaseOffsets, SegmentView replacement, Optional<SegmentView> committedView) {
+  void replace(
+      List<Long> replacedBaseOffsets,
+      SegmentView replacement,
+      Optional<SegmentView> committedView) {
     replacedBaseOffsets.forEach(viewsWithAborts::remove);
     SegmentIndex index = replacement.index();
-    boolean wasGrowing = growing != null && replacedBaseOffsets.contains(growing.baseOffset);
+    boolean wasGrowing =
+        growingSegment != null && replacedBaseOffsets.contains(growingSegment.baseOffset);
     if (committedView.isPresent() && !wasGrowing) {
       viewsWithAborts.put(index.baseOffset(), committedView.get());
     } else if (builtEndOffset > index.baseOffset()) {
-      growing = null; // The partial timeline refers to the replaced segments.
+      growingSegment = null; // The partial timeline refers to the replaced segments.
       builtEndOffset = index.baseOffset();
     }
   }
 
   /**
-   * Called when a segment's block index (its sparse index of file positions) has been written to disk. Switches the segment's READ_COMMITTED view to that index, and writes the READ_COMMITTED timeline to disk.
+   * Called when a segment's block index (its sparse index of file positions) has been written to
+   * disk. Switches the segment's READ_COMMITTED view to that index, and writes the READ_COMMITTED
+   * timeline to disk.
    */
   void onIndexWritten(LogSnapshot log, SegmentView uncommittedView) {
     long base = uncommittedView.index().baseOffset();
@@ -154,13 +166,13 @@ final class ReadCommittedTimelines {
       SegmentView committedView =
           new SegmentView(uncommittedView.file(), index, previousView.timeline());
       viewsWithAborts.put(base, committedView);
-      store(log, committedView);
+      writeTimelineFile(log, committedView);
     }
   }
 
-  private void readStable(LogSnapshot log) {
+  private void indexStableRecords(LogSnapshot log) {
     long end = log.lastStableOffset();
-    for (int i = firstUnbuilt(log); i < log.segmentCount(); i++) {
+    for (int i = firstUnbuiltSegmentIndex(log); i < log.segmentCount(); i++) {
       SegmentView view = log.segment(i);
       SegmentIndex index = view.index();
       if (index.baseOffset() >= end) {
@@ -168,9 +180,9 @@ final class ReadCommittedTimelines {
       }
       boolean isFullyStable = i < log.segmentCount() - 1 && index.nextOffset() <= end;
       if (!isFullyStable) {
-        readStable(log, view);
-      } else if (!needsNoScan(log, view)) {
-        readStable(log, view);
+        indexStableRecords(log, view);
+      } else if (!canSkipScan(log, view)) {
+        indexStableRecords(log, view);
         finishSegment(log, view);
       } else {
         builtEndOffset = Math.max(builtEndOffset, index.nextOffset());
@@ -179,9 +191,11 @@ final class ReadCommittedTimelines {
   }
 
   /**
-   * Returns whether a fully stable segment can be used without scanning its records. This is the case if it has no aborted records or its READ_COMMITTED timeline already exists. As a side effect, loads that timeline if it is stored on disk.
+   * Returns whether a fully stable segment can be used without scanning its records. This is the
+   * case if it has no aborted records or its READ_COMMITTED timeline already exists. As a side
+   * effect, loads that timeline if it is stored on disk.
    */
-  private boolean needsNoScan(LogSnapshot log, SegmentView view) {
+  private boolean canSkipScan(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     if (isGrowing(index)) {
       return false;
@@ -198,7 +212,7 @@ final class ReadCommittedTimelines {
     return stored.isPresent();
   }
 
-  private int firstUnbuilt(LogSnapshot log) {
+  private int firstUnbuiltSegmentIndex(LogSnapshot log) {
     int i = 0;
     while (i < log.segmentCount()
         && log.segment(i).index().nextOffset() <= Math.max(builtEndOffset, log.logStartOffset())
@@ -209,15 +223,15 @@ final class ReadCommittedTimelines {
   }
 
   private boolean isGrowing(SegmentIndex index) {
-    return growing != null && growing.baseOffset == index.baseOffset();
+    return growingSegment != null && growingSegment.baseOffset == index.baseOffset();
   }
 
-  private void readStable(LogSnapshot log, SegmentView view) {
+  private void indexStableRecords(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     if (!isGrowing(index)) {
       startSegment(log, view);
     }
-    GrowingSegment segment = growing;
+    GrowingSegment segment = growingSegment;
     long to = Math.min(index.nextOffset(), log.lastStableOffset());
     if (segment != null && to > builtEndOffset) {
       TimelineScan scan =
@@ -231,29 +245,29 @@ final class ReadCommittedTimelines {
     SegmentIndex index = view.index();
     Optional<SegmentTimeline> timeline = view.timeline();
     if (timeline.isPresent() && !log.mayHaveUncommittedRecords(index)) {
-      growing = new GrowingSegment(index, timeline.get());
+      growingSegment = new GrowingSegment(index, timeline.get());
       builtEndOffset = index.nextOffset();
     } else {
-      growing = new GrowingSegment(index.baseOffset());
+      growingSegment = new GrowingSegment(index.baseOffset());
       builtEndOffset = Math.max(index.baseOffset(), log.logStartOffset());
     }
   }
 
   private void finishSegment(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
-    GrowingSegment segment = growing;
+    GrowingSegment segment = growingSegment;
     if (segment != null && segment.baseOffset == index.baseOffset()) {
-      growing = null;
+      growingSegment = null;
       if (log.mayHaveUncommittedRecords(index)) {
-        SegmentView committedView = packed(segment.view(view));
+        SegmentView committedView = withCompactTimeline(segment.view(view));
         viewsWithAborts.put(index.baseOffset(), committedView);
-        store(log, committedView);
+        writeTimelineFile(log, committedView);
       }
     }
     builtEndOffset = Math.max(builtEndOffset, index.nextOffset());
   }
 
-  private static void store(LogSnapshot log, SegmentView committedView) {
+  private static void writeTimelineFile(LogSnapshot log, SegmentView committedView) {
     try {
       CommittedFile.write(log, committedView);
     } catch (IOException e) {
@@ -261,25 +275,25 @@ final class ReadCommittedTimelines {
     }
   }
 
-  private static SegmentView packed(SegmentView view) {
+  private static SegmentView withCompactTimeline(SegmentView view) {
     return new SegmentView(
         view.file(), view.index(), view.timeline().map(SegmentTimeline::compacted));
   }
 
-  private TimelineSearch search(LogSnapshot log) {
+  private TimelineSearch createSearch(LogSnapshot log) {
     List<SegmentView> views = new ArrayList<>();
     for (SegmentView view : log.views()) {
       SegmentIndex index = view.index();
       if (index.nextOffset() > log.logStartOffset()
           && index.baseOffset() < log.lastStableOffset()) {
-        views.add(committed(view));
+        views.add(selectCommittedView(view));
       }
     }
     return TimelineSearch.of(views, log.logStartOffset());
   }
 
-  private SegmentView committed(SegmentView view) {
-    GrowingSegment segment = growing;
+  private SegmentView selectCommittedView(SegmentView view) {
+    GrowingSegment segment = growingSegment;
     return segment != null && segment.baseOffset == view.index().baseOffset()
         ? segment.view(view)
         : viewsWithAborts.getOrDefault(view.index().baseOffset(), view);
@@ -313,7 +327,7 @@ final class ReadCommittedTimelines {
                       Optional.of(trimmed.compacted())))
           .ifPresent(view -> viewsWithAborts.put(baseOffset, view));
     }
-    GrowingSegment segment = growing;
+    GrowingSegment segment = growingSegment;
     if (segment != null && segment.baseOffset == baseOffset) {
       trim(log, segment.timeline.build())
           .ifPresent(trimmed -> segment.timeline = new SegmentTimelineBuilder(trimmed));

@@ -30,13 +30,18 @@ import java.util.Optional;
  * Strips the keys and values from fetched batches, and appends the batches to a replica's segments
  * in large writes.
  *
- * <p>Invariant: after a failure, the log holds exactly the batches written before the failure, and the transaction state and leader epochs match those batches. Not thread-safe; callers hold the log's lock.
+ * <p>Invariant: after a failure, the log holds exactly the batches written before the failure, and
+ * the transaction state and leader epochs match those batches. Not thread-safe; callers hold the
+ * log's lock.
  */
 final class ReplicaAppender {
   /** The approximate size of one write. */
-  private static final int WRITE_BYTES = 1 << 20;
+  private static final int TARGET_WRITE_BYTES = 1 << 20;
 
-  /** The maximum number of records to preallocate memory for. A limit is needed because the record count in a batch header may be corrupt. */
+  /**
+   * The maximum number of records to preallocate memory for. A limit is needed because the record
+   * count in a batch header may be corrupt.
+   */
   private static final int MAX_PREALLOCATED_RECORDS = 1 << 16;
 
   private final LogContext context;
@@ -45,7 +50,10 @@ final class ReplicaAppender {
   private final FollowedEpochs epochs;
   private int lastEpoch;
 
-  /** The position of the first pending (not yet written) batch in the {@link BatchStripper}'s buffer. */
+  /**
+   * The position of the first pending (not yet written) batch in the {@link BatchStripper}'s
+   * buffer.
+   */
   private int pendingStart;
 
   private final List<BatchStats> pending = new ArrayList<>();
@@ -65,7 +73,10 @@ final class ReplicaAppender {
     }
   }
 
-  /** Creates an appender. {@code lastEpoch} is the leader epoch of the last stored batch, or negative if there is none. */
+  /**
+   * Creates an appender. {@code lastEpoch} is the leader epoch of the last stored batch, or
+   * negative if there is none.
+   */
   ReplicaAppender(
       LogContext context,
       FollowedSegments segments,
@@ -88,7 +99,8 @@ final class ReplicaAppender {
    * Appends batches, ignoring a partial batch at the end.
    *
    * @return whether any batch was unreadable
-   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if a batch has an invalid length or magic, so that the start of the next batch is unknown
+   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if a batch has an
+   *     invalid length or magic, so that the start of the next batch is unknown
    */
   boolean append(ByteBuffer batches, long highWatermark) throws IOException {
     Buffers buffers = Buffers.PER_THREAD.get();
@@ -109,11 +121,12 @@ final class ReplicaAppender {
         long nextBaseOffset = baseOffset(in, position);
         Optional<BatchFault> fault = append(batch, nextBaseOffset, buffers);
         if (fault.isPresent()) {
-          write(buffers, buffers.stripper().sizeInBytes());
-          foundCorruption |= addCorruptRange(batch, fault.get(), Math.min(nextBaseOffset, highWatermark));
+          writePending(buffers, buffers.stripper().sizeInBytes());
+          foundCorruption |=
+              addCorruptRange(batch, fault.get(), Math.min(nextBaseOffset, highWatermark));
         }
       }
-      write(buffers, buffers.stripper().sizeInBytes());
+      writePending(buffers, buffers.stripper().sizeInBytes());
       return foundCorruption;
     } finally {
       pending.clear();
@@ -125,7 +138,9 @@ final class ReplicaAppender {
       throws IOException {
     Optional<BatchFault> fault =
         BatchValidator.fault(batch, batch.sizeInBytes(), FollowPosition.NO_EPOCH);
-    if (fault.isEmpty() && batch.lastOffset() >= nextBaseOffset && batch.baseOffset() > endOffset()) {
+    if (fault.isEmpty()
+        && batch.lastOffset() >= nextBaseOffset
+        && batch.baseOffset() > endOffset()) {
       // The CRC does not cover the base offset. If this batch both follows an offset gap and
       // overlaps the next batch, its base offset is corrupt.
       return Optional.of(
@@ -134,7 +149,7 @@ final class ReplicaAppender {
     // A batch that ends below the log end is a duplicate.
     if (fault.isEmpty() && batch.lastOffset() >= endOffset()) {
       try {
-        add(batch, buffers);
+        addToPending(batch, buffers);
       } catch (InvalidBatchException e) {
         return Optional.of(
             new BatchFault("records matching the header", String.valueOf(e.getMessage())));
@@ -150,7 +165,7 @@ final class ReplicaAppender {
         : pending.get(pending.size() - 1).lastOffset() + 1;
   }
 
-  private void add(RecordBatch batch, Buffers buffers) throws IOException {
+  private void addToPending(RecordBatch batch, Buffers buffers) throws IOException {
     BatchStripper stripper = buffers.stripper();
     int start = stripper.sizeInBytes();
     BatchStats stats = strip(batch, buffers);
@@ -165,7 +180,7 @@ final class ReplicaAppender {
       if (overflowsSegment
           || (!isSegmentEmpty
               && active.wouldExceedSizeLimits(stats, context.config(), pendingBatches))) {
-        write(buffers, start);
+        writePending(buffers, start);
         long end = segments.endOffset();
         boolean followsGap = stats.lastOffset() - end > Integer.MAX_VALUE;
         segments.roll(followsGap ? stats.baseOffset() : end);
@@ -176,8 +191,8 @@ final class ReplicaAppender {
     }
     pending.add(stats);
     pendingEpoch = batch.partitionLeaderEpoch();
-    if (stripper.sizeInBytes() - pendingStart >= WRITE_BYTES) {
-      write(buffers, stripper.sizeInBytes());
+    if (stripper.sizeInBytes() - pendingStart >= TARGET_WRITE_BYTES) {
+      writePending(buffers, stripper.sizeInBytes());
       stripper.clear();
       pendingStart = 0;
     }
@@ -186,13 +201,13 @@ final class ReplicaAppender {
   private BatchStats strip(RecordBatch batch, Buffers buffers) {
     BatchStripper stripper = buffers.stripper();
     int start = stripper.sizeInBytes();
-    BatchStats.Timestamps timestamps =
-        new BatchStats.Timestamps(
+    BatchStats.TimestampAccumulator timestamps =
+        new BatchStats.TimestampAccumulator(
             batch.timestampType(),
             batch.partitionLeaderEpoch(),
             Math.max(0, Math.min(batch.recordCount(), MAX_PREALLOCATED_RECORDS)));
     TransactionEvent event = buffers.inspector().eventOf(batch);
-    RecordSink sink = batch.isControl() ? RecordSink.NOTHING : timestamps::add;
+    RecordSink sink = batch.isControl() ? RecordSink.NO_OP : timestamps::add;
     stripper.strip(batch, endOffset(), sink);
     RecordBatch stripped = stripper.wrap(buffers.stripped(), start);
     if (event.kind() != TransactionEvent.Kind.NONE) {
@@ -207,7 +222,7 @@ final class ReplicaAppender {
   }
 
   /** Writes the pending batches. {@code endPosition} is where they end in the stripper's buffer. */
-  private void write(Buffers buffers, int endPosition) throws IOException {
+  private void writePending(Buffers buffers, int endPosition) throws IOException {
     if (pending.isEmpty()) {
       return;
     }
@@ -256,7 +271,7 @@ final class ReplicaAppender {
     Damage damage =
         new Damage(
             new OffsetRange(start, end),
-            FollowedLoader.nameOf(context.partition()),
+            FollowedLoader.fetchedDataName(context.partition()),
             0,
             fault.expected(),
             fault.found());
@@ -275,7 +290,7 @@ final class ReplicaAppender {
     if (batch.magic() == BatchFormat.MAGIC_V2 && batch.sizeInBytes() >= BatchFormat.RECORDS) {
       return;
     }
-    write(buffers, buffers.stripper().sizeInBytes());
+    writePending(buffers, buffers.stripper().sizeInBytes());
     String expected = isOldFormat ? "magic 2" : "the header of a batch";
     String found = "magic " + batch.magic() + " and length " + batch.sizeInBytes();
     throw WhenceException.of(
@@ -289,7 +304,7 @@ final class ReplicaAppender {
             + found
             + "; replication cannot continue past this batch",
         "path",
-        FollowedLoader.nameOf(context.partition()),
+        FollowedLoader.fetchedDataName(context.partition()),
         "position",
         0,
         "expected",

@@ -14,8 +14,11 @@ import java.nio.file.Files;
 final class ReplicaRetention {
   private ReplicaRetention() {}
 
-  /** Rolls the active segment if its oldest timestamp is before {@code cutoffMs} or it has no timestamps. */
-  static void roll(FollowedContents contents, long cutoffMs) throws IOException {
+  /**
+   * Rolls the active segment if its oldest timestamp is before {@code cutoffMs} or it has no
+   * timestamps.
+   */
+  static void rollIfExpired(FollowedContents contents, long cutoffMs) throws IOException {
     TimestampHealth timestamps = contents.segments().active().view().index().timestamps();
     if (timestamps.minTimestampMs().orElse(Long.MIN_VALUE) < cutoffMs) {
       contents.sealAll();
@@ -23,12 +26,18 @@ final class ReplicaRetention {
   }
 
   /**
-   * Deletes expired segments from the start of the log, up to the last stable offset, and returns whether any were deleted. Also records an upper bound on the timestamps of the deleted records, so that lookups of later timestamps need only the replica.
+   * Deletes expired segments from the start of the log, up to the last stable offset, and returns
+   * whether any were deleted. Also records an upper bound on the timestamps of the deleted records,
+   * so that lookups of later timestamps need only the replica.
    *
-   * <p>The last non-empty segment is always kept. After a restart, the replica needs at least one record in order to establish that upper bound again.
+   * <p>The last non-empty segment is always kept. After a restart, the replica needs at least one
+   * record in order to establish that upper bound again.
    */
-  static boolean drop(
-      FollowedContents contents, UnreplicatedPrefixTracker prefixTracker, LogSnapshot log, long cutoffMs)
+  static boolean deleteExpiredSegments(
+      FollowedContents contents,
+      UnreplicatedPrefixTracker prefixTracker,
+      LogSnapshot log,
+      long cutoffMs)
       throws IOException {
     UnreplicatedPrefix unreplicated = log.unreplicatedPrefix();
     long timestampBoundMs = unreplicated == null ? 0 : unreplicated.timestampBoundMs();
@@ -57,7 +66,9 @@ final class ReplicaRetention {
   }
 
   /**
-   * Returns whether a segment has expired. A segment expires when either its largest timestamp or its file's modification time is before the cutoff, so a record with a future timestamp cannot block retention.
+   * Returns whether a segment has expired. A segment expires when either its largest timestamp or
+   * its file's modification time is before the cutoff, so a record with a future timestamp cannot
+   * block retention.
    */
   private static boolean isExpired(SegmentView segment, long cutoffMs) throws IOException {
     return segment.index().timestamps().maxMs() < cutoffMs

@@ -4,12 +4,15 @@ import io.whence.log.UnreplicatedPrefix;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the unreplicated prefix of the leader's log: the records that the leader has but that precede the local replica's first offset. Also tracks an upper bound on the timestamps of those records, so that a lookup of a later timestamp needs only the replica. Not thread-safe; callers hold the log's lock.
+ * Tracks the unreplicated prefix of the leader's log: the records that the leader has but that
+ * precede the local replica's first offset. Also tracks an upper bound on the timestamps of those
+ * records, so that a lookup of a later timestamp needs only the replica. Not thread-safe; callers
+ * hold the log's lock.
  */
 final class UnreplicatedPrefixTracker {
   private static final long UNKNOWN = -1;
 
-  private final String source;
+  private final String sourceName;
 
   /** The leader's log start offset. */
   private long startOffset = UNKNOWN;
@@ -19,12 +22,12 @@ final class UnreplicatedPrefixTracker {
 
   private long timestampBoundMs = Long.MAX_VALUE;
 
-  UnreplicatedPrefixTracker(String source) {
-    this.source = source;
+  UnreplicatedPrefixTracker(String sourceName) {
+    this.sourceName = sourceName;
   }
 
   /** Sets the leader's log start offset, and returns whether it changed. */
-  boolean setStart(long offset) {
+  boolean setLeaderLogStartOffset(long offset) {
     boolean changed = offset != startOffset;
     startOffset = offset;
     return changed;
@@ -32,7 +35,8 @@ final class UnreplicatedPrefixTracker {
 
   /**
    * Sets {@code upperBoundMs} as an exclusive upper bound on the timestamps of all records below
-   * {@code endOffset}. The new bound replaces the current one only if it covers more offsets, or if it covers the same offsets and has a lower timestamp.
+   * {@code endOffset}. The new bound replaces the current one only if it covers more offsets, or if
+   * it covers the same offsets and has a lower timestamp.
    *
    * @return whether the bound changed
    */
@@ -48,7 +52,9 @@ final class UnreplicatedPrefixTracker {
   }
 
   /**
-   * Restricts the timestamp bound to the offsets below {@code endOffset}. Called after older records have been added to the replica (a backfill), which shortens the prefix. {@link #updateTimestampBound} can then accept a lower bound for the shorter prefix.
+   * Restricts the timestamp bound to the offsets below {@code endOffset}. Called after older
+   * records have been added to the replica (a backfill), which shortens the prefix. {@link
+   * #updateTimestampBound} can then accept a lower bound for the shorter prefix.
    */
   void shrinkTo(long endOffset) {
     boundEndOffset = Math.min(boundEndOffset, endOffset);
@@ -71,8 +77,9 @@ final class UnreplicatedPrefixTracker {
     if (startOffset == UNKNOWN || startOffset >= firstOffset) {
       return null;
     }
-    // The bound stays valid until replication restarts from a new offset, because the leader can remove records from the prefix but cannot add any.
+    // The bound stays valid until replication restarts from a new offset, because the leader can
+    // remove records from the prefix but cannot add any.
     long upperBoundMs = firstOffset <= boundEndOffset ? timestampBoundMs : Long.MAX_VALUE;
-    return new UnreplicatedPrefix(source, startOffset, firstOffset, upperBoundMs);
+    return new UnreplicatedPrefix(sourceName, startOffset, firstOffset, upperBoundMs);
   }
 }

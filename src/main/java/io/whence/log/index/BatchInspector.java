@@ -4,7 +4,10 @@ import io.whence.record.ControlMarker;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Extracts the offsets, timestamps and transaction details of record batches for indexing. Not thread-safe. */
+/**
+ * Extracts the offsets, timestamps and transaction details of record batches for indexing. Not
+ * thread-safe.
+ */
 public final class BatchInspector {
   private final RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
 
@@ -14,8 +17,8 @@ public final class BatchInspector {
    * @throws io.whence.record.InvalidBatchException if the records do not match the batch header
    */
   public BatchStats statsOf(RecordBatch batch) {
-    BatchStats.Timestamps timestamps =
-        new BatchStats.Timestamps(batch.timestampType(), batch.partitionLeaderEpoch());
+    BatchStats.TimestampAccumulator timestamps =
+        new BatchStats.TimestampAccumulator(batch.timestampType(), batch.partitionLeaderEpoch());
     TransactionEvent event = eventOf(batch);
     if (!batch.isControl()) {
       addTimestamps(batch, timestamps);
@@ -28,7 +31,7 @@ public final class BatchInspector {
         event);
   }
 
-  private void addTimestamps(RecordBatch batch, BatchStats.Timestamps timestamps) {
+  private void addTimestamps(RecordBatch batch, BatchStats.TimestampAccumulator timestamps) {
     try {
       records.reset(batch);
       while (records.next()) {
@@ -39,7 +42,10 @@ public final class BatchInspector {
     }
   }
 
-  /** Returns whether a batch contains transactional data, a commit marker or an abort marker. Records are decoded only if the batch is a control batch. */
+  /**
+   * Returns whether a batch contains transactional data, a commit marker or an abort marker.
+   * Records are decoded only if the batch is a control batch.
+   */
   public TransactionEvent eventOf(RecordBatch batch) {
     if (!batch.isTransactional()) {
       return TransactionEvent.NONE;

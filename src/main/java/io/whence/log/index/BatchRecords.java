@@ -5,7 +5,8 @@ import io.whence.timeline.SegmentTimelineBuilder;
 import java.util.Arrays;
 
 /**
- * Collects the offsets and timestamps of one batch's data records, so that they can be added to the segment's <i>timeline</i> (its exact timestamp-to-offset index). Not thread-safe.
+ * Collects the offsets and timestamps of one batch's data records, so that they can be added to the
+ * segment's <i>timeline</i> (its exact timestamp-to-offset index). Not thread-safe.
  */
 final class BatchRecords {
   private static final int INITIAL_CAPACITY = 16;

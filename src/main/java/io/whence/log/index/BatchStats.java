@@ -3,8 +3,9 @@ package io.whence.log.index;
 import io.whence.model.TimestampType;
 
 /**
- * The statistics of one record batch, from which a segment's indexes are built. Only data records are counted, which excludes
- * the records of control batches. A negative timestamp means that the record has no timestamp. Immutable.
+ * The statistics of one record batch, from which a segment's indexes are built. Only data records
+ * are counted, which excludes the records of control batches. A negative timestamp means that the
+ * record has no timestamp. Immutable.
  *
  * @param baseOffset the smallest offset that the batch may hold
  * @param lastOffset the largest offset that the batch may hold, inclusive
@@ -12,10 +13,11 @@ import io.whence.model.TimestampType;
  * @param headerMaxMs the maximum timestamp in the batch header, which may be stale after compaction
  * @param transaction whether the batch is transactional data, a transaction marker or neither
  * @param recordCount the number of data records
- * @param timedCount the number of data records that have a timestamp
+ * @param timestampedCount the number of data records that have a timestamp
  * @param minMs the smallest timestamp; greater than {@code maxMs} if no record has one
  * @param maxMs the largest timestamp
- * @param disorderMs how far the timestamps are out of order: the largest amount by which a record is older than an earlier record in the batch
+ * @param disorderMs how far the timestamps are out of order: the largest amount by which a record
+ *     is older than an earlier record in the batch
  * @param records the offsets and timestamps of the data records
  */
 public record BatchStats(
@@ -25,26 +27,26 @@ public record BatchStats(
     long headerMaxMs,
     TransactionEvent transaction,
     int recordCount,
-    int timedCount,
+    int timestampedCount,
     long minMs,
     long maxMs,
     long disorderMs,
     BatchRecords records) {
 
   /** Accumulates the timestamps of a batch's records. Not thread-safe. */
-  public static final class Timestamps {
+  public static final class TimestampAccumulator {
     private final BatchRecords records;
     private int recordCount;
-    private int timedCount;
+    private int timestampedCount;
     private long minMs = Long.MAX_VALUE;
     private long maxMs = Long.MIN_VALUE;
     private long disorderMs;
 
-    public Timestamps(TimestampType timestampType, int leaderEpoch) {
+    public TimestampAccumulator(TimestampType timestampType, int leaderEpoch) {
       records = new BatchRecords(timestampType, leaderEpoch);
     }
 
-    public Timestamps(TimestampType timestampType, int leaderEpoch, int capacity) {
+    public TimestampAccumulator(TimestampType timestampType, int leaderEpoch, int capacity) {
       records = new BatchRecords(timestampType, leaderEpoch, capacity);
     }
 
@@ -55,7 +57,7 @@ public record BatchStats(
       if (timestampMs < 0) {
         return;
       }
-      timedCount++;
+      timestampedCount++;
       if (timestampMs < maxMs) {
         disorderMs = Math.max(disorderMs, maxMs - timestampMs);
       }
@@ -76,7 +78,7 @@ public record BatchStats(
           headerMaxMs,
           transaction,
           recordCount,
-          timedCount,
+          timestampedCount,
           minMs,
           maxMs,
           disorderMs,

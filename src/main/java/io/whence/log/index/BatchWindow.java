@@ -21,8 +21,8 @@ public final class BatchWindow {
   // Message formats v0 and v1 have the offset, length and magic byte at the same positions as a v2
   // batch, and the CRC in place of the leader epoch. The attributes and the key and value lengths
   // always follow.
-  private static final int OLDER_CRC = BatchFormat.PARTITION_LEADER_EPOCH;
-  private static final int OLDER_HEADER_BYTES =
+  private static final int LEGACY_CRC_POSITION = BatchFormat.PARTITION_LEADER_EPOCH;
+  private static final int LEGACY_HEADER_BYTES =
       BatchFormat.MAGIC + 2 * Byte.BYTES + 2 * Integer.BYTES;
 
   private final SegmentFile file;
@@ -98,17 +98,17 @@ public final class BatchWindow {
    * Returns the magic byte if a valid v0 or v1 message starts at a position. The message's checksum
    * is verified to distinguish it from corrupt data.
    */
-  OptionalInt olderMagic(long position) {
-    if (size - position < OLDER_HEADER_BYTES) {
+  OptionalInt legacyMagic(long position) {
+    if (size - position < LEGACY_HEADER_BYTES) {
       return OptionalInt.empty();
     }
-    load(position, OLDER_HEADER_BYTES);
+    load(position, LEGACY_HEADER_BYTES);
     int index = (int) (position - start);
     int magic = buffer.get(index + BatchFormat.MAGIC);
-    int crc = buffer.getInt(index + OLDER_CRC);
+    int crc = buffer.getInt(index + LEGACY_CRC_POSITION);
     long end = position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(index + BatchFormat.LENGTH);
     boolean plausible =
-        (magic == 0 || magic == 1) && end >= position + OLDER_HEADER_BYTES && end <= size;
+        (magic == 0 || magic == 1) && end >= position + LEGACY_HEADER_BYTES && end <= size;
     long checksumStart = position + BatchFormat.MAGIC;
     return plausible && crc == (int) file.checksum(new CRC32(), checksumStart, end - checksumStart)
         ? OptionalInt.of(magic)
@@ -119,13 +119,13 @@ public final class BatchWindow {
    * A message in format v0 or v1. A compressed message carries the offset of its last inner
    * message.
    */
-  record OlderMessage(long lastOffset, long endPosition) {}
+  record LegacyMessage(long lastOffset, long endPosition) {}
 
-  /** Reads the header of a message that {@link #olderMagic} has validated. */
-  OlderMessage olderMessage(long position) {
-    load(position, OLDER_HEADER_BYTES);
+  /** Reads the header of a message that {@link #legacyMagic} has validated. */
+  LegacyMessage legacyMessage(long position) {
+    load(position, LEGACY_HEADER_BYTES);
     int index = (int) (position - start);
-    return new OlderMessage(
+    return new LegacyMessage(
         buffer.getLong(index),
         position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(index + BatchFormat.LENGTH));
   }

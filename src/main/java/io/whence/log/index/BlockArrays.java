@@ -1,9 +1,10 @@
 package io.whence.log.index;
 
 /**
- * The parallel arrays (columns) of a block index, each with one entry per block. A block is closed when the next one
- * begins. Once a published {@link BlockIndex} includes a closed block, that block's entries never
- * change. When the arrays are full, they are replaced by larger copies. Not thread-safe.
+ * The parallel arrays (columns) of a block index, each with one entry per block. A block is closed
+ * when the next one begins. Once a published {@link BlockIndex} includes a closed block, that
+ * block's entries never change. When the arrays are full, they are replaced by larger copies. Not
+ * thread-safe.
  *
  * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
  * read as a unit.
@@ -16,7 +17,7 @@ final class BlockArrays {
   static final int GROUP_SIZE = 64;
 
   /** The approximate memory overhead of this object and its array headers. */
-  private static final int OBJECT_BYTES = 512;
+  private static final int OVERHEAD_BYTES = 512;
 
   /** The byte position of the block's first batch in the .log file. */
   final int[] positions;
@@ -25,7 +26,8 @@ final class BlockArrays {
   final int[] baseOffsets;
 
   /**
-   * The last offset of the block's first batch, relative to the segment's base offset. Kafka's offset index stores this value.
+   * The last offset of the block's first batch, relative to the segment's base offset. Kafka's
+   * offset index stores this value.
    */
   final int[] firstBatchLastOffsets;
 
@@ -36,8 +38,8 @@ final class BlockArrays {
   final long[] headerMaxMs;
 
   /**
-   * The last offset of the earliest batch whose header timestamp equals {@link #headerMaxMs}, relative to the segment's base offset. Kafka's
-   * time index stores this value.
+   * The last offset of the earliest batch whose header timestamp equals {@link #headerMaxMs},
+   * relative to the segment's base offset. Kafka's time index stores this value.
    */
   final int[] headerMaxOffsets;
 
@@ -52,7 +54,7 @@ final class BlockArrays {
   /** The number of data records in the block, and the number of those that have a timestamp. */
   final int[] recordCounts;
 
-  final int[] timedCounts;
+  final int[] timestampedCounts;
 
   /** Whether a batch of the block belongs to a transaction. */
   final boolean[] transactional;
@@ -71,7 +73,7 @@ final class BlockArrays {
     minMs = new long[capacity];
     maxMs = new long[capacity];
     recordCounts = new int[capacity];
-    timedCounts = new int[capacity];
+    timestampedCounts = new int[capacity];
     transactional = new boolean[capacity];
     groupMinMs = new long[capacity / GROUP_SIZE + 1];
     groupMaxMs = new long[capacity / GROUP_SIZE + 1];
@@ -83,7 +85,7 @@ final class BlockArrays {
 
   /** Estimates the memory size. */
   long sizeInBytes() {
-    return OBJECT_BYTES
+    return OVERHEAD_BYTES
         + (long) capacity() * (6 * Integer.BYTES + 3 * Long.BYTES + 1)
         + (long) groupMinMs.length * 2 * Long.BYTES;
   }
@@ -100,7 +102,7 @@ final class BlockArrays {
     System.arraycopy(minMs, 0, copy.minMs, 0, count);
     System.arraycopy(maxMs, 0, copy.maxMs, 0, count);
     System.arraycopy(recordCounts, 0, copy.recordCounts, 0, count);
-    System.arraycopy(timedCounts, 0, copy.timedCounts, 0, count);
+    System.arraycopy(timestampedCounts, 0, copy.timestampedCounts, 0, count);
     System.arraycopy(transactional, 0, copy.transactional, 0, count);
     System.arraycopy(groupMinMs, 0, copy.groupMinMs, 0, groupMinMs.length);
     System.arraycopy(groupMaxMs, 0, copy.groupMaxMs, 0, groupMaxMs.length);

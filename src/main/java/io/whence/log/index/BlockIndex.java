@@ -3,7 +3,9 @@ package io.whence.log.index;
 import io.whence.model.TimeWindow;
 
 /**
- * An index of the blocks of a segment. A block is a run of whole batches that starts where Kafka would add an index entry. The index stores the exact timestamp range of each block's data records, so a search reads only the blocks that can contain the result. Immutable.
+ * An index of the blocks of a segment. A block is a run of whole batches that starts where Kafka
+ * would add an index entry. The index stores the exact timestamp range of each block's data
+ * records, so a search reads only the blocks that can contain the result. Immutable.
  *
  * <p>Successive versions of the index share their arrays ({@link BlockArrays}). The last block is
  * still open for appends, so each version stores that block's summary separately.
@@ -26,7 +28,8 @@ public final class BlockIndex implements BlockSource {
   private final OpenBlock open;
 
   /** The summary of the last block. */
-  record OpenBlock(long minMs, long maxMs, int recordCount, int timedCount, boolean transactional) {
+  record OpenBlock(
+      long minMs, long maxMs, int recordCount, int timestampedCount, boolean transactional) {
     static final OpenBlock NEW = new OpenBlock(Long.MAX_VALUE, Long.MIN_VALUE, 0, 0, false);
 
     OpenBlock plus(BatchStats batch) {
@@ -34,7 +37,7 @@ public final class BlockIndex implements BlockSource {
           Math.min(minMs, batch.minMs()),
           Math.max(maxMs, batch.maxMs()),
           recordCount + batch.recordCount(),
-          timedCount + batch.timedCount(),
+          timestampedCount + batch.timestampedCount(),
           transactional || batch.transaction().kind() == TransactionEvent.Kind.DATA);
     }
   }
@@ -102,7 +105,8 @@ public final class BlockIndex implements BlockSource {
   }
 
   /**
-   * Returns the last offset of the earliest batch whose header timestamp equals {@link #headerMaxMs}, relative to the segment's base offset.
+   * Returns the last offset of the earliest batch whose header timestamp equals {@link
+   * #headerMaxMs}, relative to the segment's base offset.
    */
   int relativeHeaderMaxOffset(int block) {
     return columns.headerMaxOffsets[block];
@@ -120,8 +124,8 @@ public final class BlockIndex implements BlockSource {
     return isOpen(block) ? open.recordCount() : columns.recordCounts[block];
   }
 
-  public int timedCount(int block) {
-    return isOpen(block) ? open.timedCount() : columns.timedCounts[block];
+  public int timestampedCount(int block) {
+    return isOpen(block) ? open.timestampedCount() : columns.timestampedCounts[block];
   }
 
   public boolean isTransactional(int block) {
@@ -194,7 +198,7 @@ public final class BlockIndex implements BlockSource {
   }
 
   boolean hasTimestamps(int block) {
-    return timedCount(block) > 0;
+    return timestampedCount(block) > 0;
   }
 
   private boolean isOpen(int block) {

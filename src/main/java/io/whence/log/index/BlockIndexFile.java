@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * Stores a segment's index in {@code <base offset>.blockindex}. The file is derived from the log,
- * so it is rebuilt if it is missing, stale or corrupt, or has a different format version. Thread-safe.
+ * so it is rebuilt if it is missing, stale or corrupt, or has a different format version.
+ * Thread-safe.
  *
  * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
  * read as a unit.
@@ -56,7 +57,10 @@ public final class BlockIndexFile {
     this.key = key;
   }
 
-  /** Returns the block index file of a segment that Whence writes itself, either as a replica of a Kafka partition or as part of a log that clients append to directly. */
+  /**
+   * Returns the block index file of a segment that Whence writes itself, either as a replica of a
+   * Kafka partition or as part of a log that clients append to directly.
+   */
   public static BlockIndexFile forLocalSegment(
       Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
@@ -66,8 +70,9 @@ public final class BlockIndexFile {
   /** Identifies the log file and the block size that an index was built for. */
   public record Key(long fingerprint, int indexIntervalBytes) {
     /**
-     * Returns the key of a segment that Whence writes itself. The key includes the partition directory's
-     * name, because another partition may have a segment with the same offsets and size.
+     * Returns the key of a segment that Whence writes itself. The key includes the partition
+     * directory's name, because another partition may have a segment with the same offsets and
+     * size.
      */
     static Key forLocalSegment(Path directory, long baseOffset, int indexIntervalBytes) {
       Path partition = directory.toAbsolutePath().getFileName();
@@ -167,7 +172,7 @@ public final class BlockIndexFile {
   private static void putBlock(ByteBuffer out, BlockIndex blocks, int block) {
     out.putInt(blocks.position(block));
     out.putInt(blocks.relativeBaseOffset(block)).putInt(blocks.firstBatchRelativeLastOffset(block));
-    out.putInt(blocks.recordCount(block)).putInt(blocks.timedCount(block));
+    out.putInt(blocks.recordCount(block)).putInt(blocks.timestampedCount(block));
     out.putInt(blocks.relativeHeaderMaxOffset(block)).putLong(blocks.headerMaxMs(block));
     out.putLong(blocks.minMs(block)).putLong(blocks.maxMs(block));
     out.put((byte) (blocks.isTransactional(block) ? 1 : 0));
@@ -197,7 +202,7 @@ public final class BlockIndexFile {
     columns.baseOffsets[block] = in.getInt();
     columns.firstBatchLastOffsets[block] = in.getInt();
     columns.recordCounts[block] = in.getInt();
-    columns.timedCounts[block] = in.getInt();
+    columns.timestampedCounts[block] = in.getInt();
     columns.headerMaxOffsets[block] = in.getInt();
     columns.headerMaxMs[block] = in.getLong();
     columns.minMs[block] = in.getLong();
@@ -210,7 +215,7 @@ public final class BlockIndexFile {
         columns.minMs[block],
         columns.maxMs[block],
         columns.recordCounts[block],
-        columns.timedCounts[block],
+        columns.timestampedCounts[block],
         columns.transactional[block]);
   }
 }

@@ -10,7 +10,8 @@ public sealed interface BlockSource permits BlockIndex, StoredBlocks {
   /**
    * Returns the block index. It may read files, so an event loop must not call it.
    *
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR} if the index can neither be read from its file nor rebuilt from the log
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR} if the
+   *     index can neither be read from its file nor rebuilt from the log
    */
   BlockIndex load();
 

@@ -3,20 +3,27 @@ package io.whence.log.index;
 import java.nio.ByteBuffer;
 
 /**
- * A short description of a segment's block index, which allows the index to be checked without loading it. The fields that describe the last block
- * are undefined if the index has no blocks. Immutable.
+ * A short description of a segment's block index, which allows the index to be checked without
+ * loading it. The fields that describe the last block are undefined if the index has no blocks.
+ * Immutable.
  *
  * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
  * read as a unit.
  *
  * @param crc the checksum of the block index file
  * @param count the number of blocks
- * @param lastPosition the byte position of the last block
- * @param lastRelativeBase the base offset of the last block's first batch, relative to the segment's base offset
- * @param lastRelativeEnd the last offset of the last block's first batch, relative to the segment's base offset
+ * @param lastBlockPosition the byte position of the last block
+ * @param lastBlockRelativeBaseOffset the base offset of the last block's first batch, relative to
+ *     the segment's base offset
+ * @param lastBlockFirstBatchLastOffset the last offset of the last block's first batch, relative to
+ *     the segment's base offset
  */
 public record BlocksSummary(
-    int crc, int count, int lastPosition, int lastRelativeBase, int lastRelativeEnd) {
+    int crc,
+    int count,
+    int lastBlockPosition,
+    int lastBlockRelativeBaseOffset,
+    int lastBlockFirstBatchLastOffset) {
 
   public static BlocksSummary of(BlockIndex blocks, int crc) {
     int last = blocks.blockCount() - 1;
@@ -32,7 +39,9 @@ public record BlocksSummary(
 
   void put(ByteBuffer out) {
     out.putInt(crc).putInt(count);
-    out.putInt(lastPosition).putInt(lastRelativeBase).putInt(lastRelativeEnd);
+    out.putInt(lastBlockPosition)
+        .putInt(lastBlockRelativeBaseOffset)
+        .putInt(lastBlockFirstBatchLastOffset);
   }
 
   static BlocksSummary get(ByteBuffer in) {

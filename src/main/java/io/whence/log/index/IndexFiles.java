@@ -15,9 +15,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The index files of a sealed segment. A missing or mismatched file is rebuilt from the log. The rebuild fails if the log no longer has the offsets, size and timestamp statistics that were recorded for the segment. Thread-safe.
+ * The index files of a sealed segment. A missing or mismatched file is rebuilt from the log. The
+ * rebuild fails if the log no longer has the offsets, size and timestamp statistics that were
+ * recorded for the segment. Thread-safe.
  *
- * <p>There are two files. The <i>block index</i> locates runs of batches in the .log file. The <i>timeline</i> is the segment's exact timestamp-to-offset index. A timeline is <i>complete</i> if it describes every record, and not only the records that timestamp lookups can return.
+ * <p>There are two files. The <i>block index</i> locates runs of batches in the .log file. The
+ * <i>timeline</i> is the segment's exact timestamp-to-offset index. A timeline is <i>complete</i>
+ * if it describes every record, and not only the records that timestamp lookups can return.
  */
 public final class IndexFiles {
   /**
@@ -28,7 +32,9 @@ public final class IndexFiles {
 
   private static final int ESTIMATED_OVERHEAD_BYTES = 1024;
 
-  /** Guards the files. A thread that also needs the log's lock must acquire the log's lock first. */
+  /**
+   * Guards the files. A thread that also needs the log's lock must acquire the log's lock first.
+   */
   private final Object lock = new Object();
 
   private final SegmentFile log;
@@ -44,7 +50,8 @@ public final class IndexFiles {
   private Path timelinePath;
 
   /**
-   * Set once the segment is removed from the log or closed. From then on, the files must not be written, because their names may belong to another segment.
+   * Set once the segment is removed from the log or closed. From then on, the files must not be
+   * written, because their names may belong to another segment.
    */
   @GuardedBy("lock")
   private boolean writesDisabled;
@@ -53,12 +60,12 @@ public final class IndexFiles {
   private volatile long lookupMemoryBytes;
 
   /** Whether {@link #timelineMemoryBytes} is known to be the size of the complete timeline. */
-  private volatile boolean measuredComplete;
+  private volatile boolean isCompleteSizeKnown;
 
   private volatile boolean upgradeFailed;
   private volatile boolean hasTimelineFile;
   private volatile boolean timelineUnreadable;
-  private volatile long pausedUntilPass;
+  private volatile long suspendedUntilPass;
 
   private IndexFiles(
       SegmentFile log,
@@ -138,7 +145,7 @@ public final class IndexFiles {
 
   /** Returns the memory size of the result of {@link #readCompleteTimeline}, or an estimate. */
   public long completeMemoryBytes() {
-    return measuredComplete || timelineMemoryBytes > lookupMemoryBytes
+    return isCompleteSizeKnown || timelineMemoryBytes > lookupMemoryBytes
         ? timelineMemoryBytes
         : estimatedBytes();
   }
@@ -169,13 +176,16 @@ public final class IndexFiles {
     timelineUnreadable = true;
   }
 
-  /** Suspends loading of the timeline after a transient failure. The background task that preloads timelines numbers its passes over the segments, and tries again in pass {@code untilPass}. */
-  public void pauseTimeline(long untilPass) {
-    pausedUntilPass = untilPass;
+  /**
+   * Suspends loading of the timeline after a transient failure. The background task that preloads
+   * timelines numbers its passes over the segments, and tries again in pass {@code untilPass}.
+   */
+  public void suspendTimelineLoading(long untilPass) {
+    suspendedUntilPass = untilPass;
   }
 
-  public boolean isPaused(long pass) {
-    return pass < pausedUntilPass;
+  public boolean isTimelineLoadingSuspended(long pass) {
+    return pass < suspendedUntilPass;
   }
 
   BlockIndex readBlocks() {
@@ -194,7 +204,7 @@ public final class IndexFiles {
 
   /** Reads the stored timeline, which may be incomplete, or else rebuilds it from the log. */
   public SegmentTimeline readTimeline() {
-    return recordSizes(readTimelineFile().orElseGet(() -> timelineOf(rebuildFromLog())));
+    return updateMemorySizes(readTimelineFile().orElseGet(() -> timelineOf(rebuildFromLog())));
   }
 
   /**
@@ -202,14 +212,14 @@ public final class IndexFiles {
    * log and upgrades the file.
    */
   public SegmentTimeline readCompleteTimeline() {
-    return recordSizes(
+    return updateMemorySizes(
         readTimelineFile().filter(SegmentTimeline::isComplete).orElseGet(this::upgrade));
   }
 
-  private SegmentTimeline recordSizes(SegmentTimeline timeline) {
+  private SegmentTimeline updateMemorySizes(SegmentTimeline timeline) {
     timelineMemoryBytes = timeline.sizeInBytes();
     lookupMemoryBytes = timeline.lookupSizeInBytes();
-    measuredComplete = timeline.isComplete();
+    isCompleteSizeKnown = timeline.isComplete();
     return timeline;
   }
 
@@ -239,7 +249,9 @@ public final class IndexFiles {
   }
 
   /**
-   * Returns whether a stored timeline covers the whole segment. A timeline that was trimmed to a log start offset cannot be used here, because this class does not know the current log start offset.
+   * Returns whether a stored timeline covers the whole segment. A timeline that was trimmed to a
+   * log start offset cannot be used here, because this class does not know the current log start
+   * offset.
    */
   private boolean isUntrimmed(TimelineFile.Summary stored) {
     return stored.timelineStart() <= summary.baseOffset();
@@ -249,13 +261,14 @@ public final class IndexFiles {
     return scanResult
         .timeline()
         .map(SegmentTimeline::compacted)
-        .orElseThrow(() -> new IllegalStateException(log.path() + ": the scan did not build a timeline"));
+        .orElseThrow(
+            () -> new IllegalStateException(log.path() + ": the scan did not build a timeline"));
   }
 
   private SegmentScanner.Result rebuildFromLog() {
     SegmentScanner.Result scanResult = scanLog();
     rewriteFiles(scanResult, BlockIndexFile.encode(scanResult.index(), key));
-    memory.timelines().events().rebuilt(log.path());
+    memory.timelines().events().onIndexRebuilt(log.path());
     return scanResult;
   }
 
@@ -272,7 +285,8 @@ public final class IndexFiles {
       throw reportCorruption(scanResult.tail().get().withRange(summary.offsets()));
     }
     byte[] bytes = BlockIndexFile.encode(scanResult.index(), key);
-    if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !scanResult.index().hasSameSummary(summary)) {
+    if (BlockIndexFile.crcOf(bytes) != blocks.crc()
+        || !scanResult.index().hasSameSummary(summary)) {
       throw logChangedFailure();
     }
     return scanResult;

@@ -12,8 +12,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Writes a segment's .index and .timeindex files in Kafka's format, so that Kafka and its tools can read the segment. Whence never uses them for
- * lookups, because they have no checksums. Thread-safe.
+ * Writes a segment's .index and .timeindex files in Kafka's format, so that Kafka and its tools can
+ * read the segment. Whence never uses them for lookups, because they have no checksums.
+ * Thread-safe.
  *
  * <pre>
  * .index entry      int32 relative last offset of a batch, int32 byte position of the batch
@@ -21,7 +22,10 @@ import java.util.List;
  *                   with that timestamp. Timestamps strictly increase.
  * </pre>
  *
- * A <i>block</i> is a run of consecutive batches of about {@code index.interval.bytes}. The offset index has an entry for each block except the first. The time index has an entry for each of the same blocks at which the largest timestamp has increased, plus a final entry with the largest timestamp of the segment.
+ * A <i>block</i> is a run of consecutive batches of about {@code index.interval.bytes}. The offset
+ * index has an entry for each block except the first. The time index has an entry for each of the
+ * same blocks at which the largest timestamp has increased, plus a final entry with the largest
+ * timestamp of the segment.
  */
 public final class KafkaIndexFiles {
   public static final int OFFSET_ENTRY_BYTES = 2 * Integer.BYTES;
@@ -30,7 +34,8 @@ public final class KafkaIndexFiles {
   private KafkaIndexFiles() {}
 
   /**
-   * Rewrites the index files that are missing or incorrect, and returns the paths of the files that existed but were incorrect.
+   * Rewrites the index files that are missing or incorrect, and returns the paths of the files that
+   * existed but were incorrect.
    */
   public static List<Path> repair(Path directory, SegmentIndex index) throws IOException {
     List<Path> incorrectFiles = new ArrayList<>();

@@ -5,7 +5,8 @@ import io.whence.model.WhenceException;
 import java.nio.file.Path;
 
 /**
- * A listener that is notified when timelines are loaded into memory (preloaded) or evicted, and when index files are rebuilt. Implementations are thread-safe.
+ * A listener that is notified when timelines are loaded into memory (preloaded) or evicted, and
+ * when index files are rebuilt. Implementations are thread-safe.
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
@@ -20,17 +21,23 @@ public interface PreloadEvents {
    * @param total the number of the source's segments whose timelines must be loaded during startup
    * @param bytes the memory size of the timelines of all sources
    */
-  default void progressed(String source, int loaded, int total, long bytes) {}
+  default void onProgress(String source, int loaded, int total, long bytes) {}
 
-  /** Called when the timeline of an already open segment has been loaded, or when a partial timeline has been replaced with one that describes every record. */
-  default void loaded(TopicPartition partition, long baseOffset) {}
+  /**
+   * Called when the timeline of an already open segment has been loaded, or when a partial timeline
+   * has been replaced with one that describes every record.
+   */
+  default void onLoaded(TopicPartition partition, long baseOffset) {}
 
   /** Called when a timeline has been evicted from memory. */
-  default void dropped(TopicPartition partition, long baseOffset) {}
+  default void onEvicted(TopicPartition partition, long baseOffset) {}
 
-  /** Called when a timeline has failed to load. Queries on its segment then read the log file instead. */
-  default void failed(TopicPartition partition, long baseOffset, WhenceException failure) {}
+  /**
+   * Called when a timeline has failed to load. Queries on its segment then read the log file
+   * instead.
+   */
+  default void onLoadFailed(TopicPartition partition, long baseOffset, WhenceException failure) {}
 
   /** Called when missing or corrupt index files have been rebuilt from the log. */
-  default void rebuilt(Path log) {}
+  default void onIndexRebuilt(Path log) {}
 }

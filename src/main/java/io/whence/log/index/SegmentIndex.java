@@ -9,7 +9,8 @@ import java.util.List;
  * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
  * read as a unit.
  *
- * @param nextOffset the offset after the segment's last batch, or the base offset if the segment is empty
+ * @param nextOffset the offset after the segment's last batch, or the base offset if the segment is
+ *     empty
  * @param sizeBytes the indexed length of the .log file
  * @param blocks the block index, which for a sealed segment is usually in a file
  * @param transactions each transaction's first data batch and marker, in offset order
@@ -38,7 +39,10 @@ public record SegmentIndex(
     return new OffsetRange(baseOffset, nextOffset);
   }
 
-  /** Returns a copy with the given timestamp statistics, which describe a subset of the records, such as the committed records. */
+  /**
+   * Returns a copy with the given timestamp statistics, which describe a subset of the records,
+   * such as the committed records.
+   */
   public SegmentIndex withTimestamps(TimestampHealth subsetTimestamps) {
     return new SegmentIndex(
         baseOffset,
@@ -79,7 +83,8 @@ public record SegmentIndex(
   }
 
   /**
-   * Returns whether both indexes have the same offsets, size, timestamp summary and transactions. If they do not, they were built from different file contents.
+   * Returns whether both indexes have the same offsets, size, timestamp summary and transactions.
+   * If they do not, they were built from different file contents.
    */
   public boolean hasSameSummary(SegmentIndex other) {
     return baseOffset == other.baseOffset

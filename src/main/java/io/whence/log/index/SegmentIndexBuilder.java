@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Builds the index of a segment, one batch at a time. The index divides the segment into blocks, which are runs of consecutive batches. A new block starts where Kafka would add an
- * index entry: at the first batch after more than {@code index.interval.bytes} have been written
- * since the start of the previous block. The batch that exceeds the interval still belongs to the
- * previous block. Not thread-safe, but an index returned by {@link #build} never changes.
+ * Builds the index of a segment, one batch at a time. The index divides the segment into blocks,
+ * which are runs of consecutive batches. A new block starts where Kafka would add an index entry:
+ * at the first batch after more than {@code index.interval.bytes} have been written since the start
+ * of the previous block. The batch that exceeds the interval still belongs to the previous block.
+ * Not thread-safe, but an index returned by {@link #build} never changes.
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
@@ -20,12 +21,12 @@ public final class SegmentIndexBuilder {
 
   private final long baseOffset;
   private final int indexIntervalBytes;
-  private final Set<Long> openProducers = new HashSet<>();
+  private final Set<Long> producersWithOpenTransaction = new HashSet<>();
 
   private TransactionEvents transactions = TransactionEvents.NONE;
   private BlockArrays columns = new BlockArrays(INITIAL_CAPACITY);
   private int blockCount;
-  private OpenBlock open = OpenBlock.NEW;
+  private OpenBlock openBlock = OpenBlock.NEW;
   private int bytesSinceBlockStart;
   private boolean afterSkippedBytes;
   private int timeEntryCount;
@@ -38,7 +39,8 @@ public final class SegmentIndexBuilder {
   private long firstBatchMaxMs = -1;
 
   /**
-   * Builds the segment's timeline. Empty after {@link #discardTimeline}, or if {@link #resume} was called without a timeline.
+   * Builds the segment's timeline. Empty after {@link #discardTimeline}, or if {@link #resume} was
+   * called without a timeline.
    */
   private Optional<SegmentTimelineBuilder> timeline = Optional.of(new SegmentTimelineBuilder());
 
@@ -61,7 +63,7 @@ public final class SegmentIndexBuilder {
     builder.columns = blocks.copyColumns(Math.max(INITIAL_CAPACITY, 2 * builder.blockCount));
     int last = builder.blockCount - 1;
     if (last >= 0) {
-      builder.open = blocks.open();
+      builder.openBlock = blocks.open();
       builder.bytesSinceBlockStart = index.sizeBytes() - blocks.position(last);
       builder.afterSkippedBytes =
           blocks.firstBatchRelativeLastOffset(last) == BlockIndex.NOT_A_BATCH;
@@ -130,14 +132,15 @@ public final class SegmentIndexBuilder {
       beginBlock(batch.baseOffset(), (int) (batch.lastOffset() - baseOffset));
       afterSkippedBytes = false;
     }
-    open = open.plus(batch);
+    openBlock = openBlock.plus(batch);
     bytesSinceBlockStart += batch.sizeBytes();
     timestamps = timestamps.plus(timestampStatsOf(batch));
     if (sizeBytes == 0) {
       firstBatchMaxMs = batch.headerMaxMs();
     }
     addTransactionEvent(batch.transaction());
-    timeline.ifPresent(timelineBuilder -> batch.records().addTo(timelineBuilder, batch.baseOffset()));
+    timeline.ifPresent(
+        timelineBuilder -> batch.records().addTo(timelineBuilder, batch.baseOffset()));
     sizeBytes += batch.sizeBytes();
     nextOffset = batch.lastOffset() + 1;
   }
@@ -146,7 +149,10 @@ public final class SegmentIndexBuilder {
     return timeline.map(SegmentTimelineBuilder::build);
   }
 
-  /** Replaces the timeline. The new timeline must describe the same records, but may omit those below the log start offset. */
+  /**
+   * Replaces the timeline. The new timeline must describe the same records, but may omit those
+   * below the log start offset.
+   */
   public void setTimeline(SegmentTimeline newTimeline) {
     timeline = Optional.of(new SegmentTimelineBuilder(newTimeline));
   }
@@ -161,7 +167,7 @@ public final class SegmentIndexBuilder {
         baseOffset,
         nextOffset,
         sizeBytes,
-        new BlockIndex(columns, blockCount, open),
+        new BlockIndex(columns, blockCount, openBlock),
         timestamps,
         transactions,
         headerMaxMs,
@@ -185,7 +191,7 @@ public final class SegmentIndexBuilder {
       countTimeEntry(blockCount);
     }
     blockCount++;
-    open = OpenBlock.NEW;
+    openBlock = OpenBlock.NEW;
     bytesSinceBlockStart = 0;
   }
 
@@ -197,11 +203,11 @@ public final class SegmentIndexBuilder {
   }
 
   private void closeBlock(int block) {
-    columns.minMs[block] = open.minMs();
-    columns.maxMs[block] = open.maxMs();
-    columns.recordCounts[block] = open.recordCount();
-    columns.timedCounts[block] = open.timedCount();
-    columns.transactional[block] = open.transactional();
+    columns.minMs[block] = openBlock.minMs();
+    columns.maxMs[block] = openBlock.maxMs();
+    columns.recordCounts[block] = openBlock.recordCount();
+    columns.timestampedCounts[block] = openBlock.timestampedCount();
+    columns.transactional[block] = openBlock.transactional();
     if (block % BlockArrays.GROUP_SIZE == BlockArrays.GROUP_SIZE - 1) {
       columns.closeGroup(block);
     }
@@ -209,12 +215,12 @@ public final class SegmentIndexBuilder {
 
   private TimestampHealth timestampStatsOf(BatchStats batch) {
     long disorderAcrossBatches =
-        batch.timedCount() > 0 && timestamps.maxMs() > batch.minMs()
+        batch.timestampedCount() > 0 && timestamps.maxMs() > batch.minMs()
             ? timestamps.maxMs() - batch.minMs()
             : 0;
     return new TimestampHealth(
         batch.recordCount(),
-        batch.recordCount() - batch.timedCount(),
+        batch.recordCount() - batch.timestampedCount(),
         batch.minMs(),
         batch.maxMs(),
         Math.max(batch.disorderMs(), disorderAcrossBatches));
@@ -224,12 +230,12 @@ public final class SegmentIndexBuilder {
     switch (event.kind()) {
       case NONE -> {}
       case DATA -> {
-        if (openProducers.add(event.producerId())) {
+        if (producersWithOpenTransaction.add(event.producerId())) {
           transactions = transactions.plus(event);
         }
       }
       case COMMIT, ABORT -> {
-        openProducers.remove(event.producerId());
+        producersWithOpenTransaction.remove(event.producerId());
         transactions = transactions.plus(event);
       }
     }

@@ -32,7 +32,8 @@ public final class SegmentScanner {
    *
    * @param timeline empty if the scan resumed without the timeline of the earlier records
    * @param damages the corrupt ranges between readable batches
-   * @param tail describes the unreadable bytes after the last readable batch, if there are any. Its offset range is empty and starts at {@code index.nextOffset()}.
+   * @param tail describes the unreadable bytes after the last readable batch, if there are any. Its
+   *     offset range is empty and starts at {@code index.nextOffset()}.
    */
   public record Result(
       SegmentIndex index,
@@ -44,7 +45,7 @@ public final class SegmentScanner {
   private final SegmentIndexBuilder builder;
   private final BatchWindow window;
   private final OnFault onFault;
-  private final OptionalLong nextSegment;
+  private final OptionalLong nextSegmentBaseOffset;
   private final List<Damage> damages = new ArrayList<>();
   private final BatchInspector inspector = new BatchInspector();
 
@@ -52,16 +53,16 @@ public final class SegmentScanner {
    * Prepares a scan that starts after the bytes that {@code builder} has already indexed.
    *
    * @param size the byte position at which to stop
-   * @param nextSegment the base offset of the next segment, if any
+   * @param nextSegmentBaseOffset the base offset of the next segment, if any
    */
   public SegmentScanner(
       SegmentFile file,
       long size,
       SegmentIndexBuilder builder,
       OnFault onFault,
-      OptionalLong nextSegment) {
+      OptionalLong nextSegmentBaseOffset) {
     this.file = file;
-    this.nextSegment = nextSegment;
+    this.nextSegmentBaseOffset = nextSegmentBaseOffset;
     this.builder = builder;
     this.onFault = onFault;
     this.window = new BatchWindow(file, size, builder.baseOffset());
@@ -85,12 +86,12 @@ public final class SegmentScanner {
         addBatch(window.batch());
         continue;
       }
-      OptionalInt magic = window.olderMagic(builder.sizeBytes());
+      OptionalInt magic = window.legacyMagic(builder.sizeBytes());
       if (magic.isPresent()) {
         if (!skipOlderFormats) {
-          throw olderFormat(magic.getAsInt(), builder.nextOffset()).toException();
+          throw legacyFormatError(magic.getAsInt(), builder.nextOffset()).toException();
         }
-        skipOlderMessages(magic.getAsInt());
+        skipLegacyMessages(magic.getAsInt());
         continue;
       }
       if (onFault == OnFault.STOP || !skipTo(fault.get(), nextBatchPosition())) {
@@ -116,7 +117,9 @@ public final class SegmentScanner {
     long lastOffset = batch.lastOffset();
     long end = position + batch.sizeInBytes();
     OptionalLong nextBaseOffset =
-        end < window.size() ? window.peekBaseOffset(end, previousLastOffset) : nextSegment;
+        end < window.size()
+            ? window.peekBaseOffset(end, previousLastOffset)
+            : nextSegmentBaseOffset;
     if (nextBaseOffset.isPresent() && nextBaseOffset.getAsLong() <= lastOffset) {
       return Optional.of(
           new BatchFault(
@@ -126,25 +129,26 @@ public final class SegmentScanner {
     return window.moveTo(position, previousLastOffset);
   }
 
-  private void skipOlderMessages(int magic) {
+  private void skipLegacyMessages(int magic) {
     long position = builder.sizeBytes();
     long nextOffset = builder.nextOffset();
     long limit =
-        Math.min(nextSegment.orElse(Long.MAX_VALUE), builder.baseOffset() + Integer.MAX_VALUE);
-    while (window.olderMagic(position).isPresent()) {
-      BatchWindow.OlderMessage message = window.olderMessage(position);
-      boolean endsLog = message.endPosition() == window.size() && nextSegment.isEmpty();
+        Math.min(
+            nextSegmentBaseOffset.orElse(Long.MAX_VALUE), builder.baseOffset() + Integer.MAX_VALUE);
+    while (window.legacyMagic(position).isPresent()) {
+      BatchWindow.LegacyMessage message = window.legacyMessage(position);
+      boolean endsLog = message.endPosition() == window.size() && nextSegmentBaseOffset.isEmpty();
       if (endsLog || message.lastOffset() < nextOffset || message.lastOffset() >= limit) {
-        throw olderFormat(magic, nextOffset).toException();
+        throw legacyFormatError(magic, nextOffset).toException();
       }
       nextOffset = message.lastOffset() + 1;
       position = message.endPosition();
     }
-    damages.add(olderFormat(magic, nextOffset));
+    damages.add(legacyFormatError(magic, nextOffset));
     builder.skip((int) (position - builder.sizeBytes()), nextOffset);
   }
 
-  private Damage olderFormat(int magic, long endOffset) {
+  private Damage legacyFormatError(int magic, long endOffset) {
     return new Damage(
         new OffsetRange(builder.nextOffset(), endOffset),
         file.path().toString(),

@@ -19,14 +19,17 @@ public interface TimelineBudget {
   boolean tryReserveAtStartup(long memoryBytes);
 
   /**
-   * Tries to reserve memory for a timeline that does not belong to a segment and is therefore never evicted. An example is the timeline of only the committed records of a read-only broker log.
+   * Tries to reserve memory for a timeline that does not belong to a segment and is therefore never
+   * evicted. An example is the timeline of only the committed records of a read-only broker log.
    */
   default boolean reserve(long memoryBytes) {
     return tryReserveAtStartup(memoryBytes);
   }
 
   /**
-   * Reserves memory for a timeline and returns the timeline. If it does not fit in the budget, tries the smaller version that supports only timestamp lookups ({@link SegmentTimeline#forLookups}). Returns empty if neither fits.
+   * Reserves memory for a timeline and returns the timeline. If it does not fit in the budget,
+   * tries the smaller version that supports only timestamp lookups ({@link
+   * SegmentTimeline#forLookups}). Returns empty if neither fits.
    */
   default Optional<SegmentTimeline> reserve(SegmentTimeline timeline) {
     if (reserve(timeline.sizeInBytes())) {

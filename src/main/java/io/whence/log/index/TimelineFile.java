@@ -15,10 +15,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * Stores a segment's summary and timeline in {@code <base offset>.timeline}. The summary and the timeline
- * have separate checksums, so that startup can read the summary alone. The file is derived from the
- * log, so it is rebuilt if it is missing, stale or corrupt, or has an unknown format version.
- * Thread-safe.
+ * Stores a segment's summary and timeline in {@code <base offset>.timeline}. The summary and the
+ * timeline have separate checksums, so that startup can read the summary alone. The file is derived
+ * from the log, so it is rebuilt if it is missing, stale or corrupt, or has an unknown format
+ * version. Thread-safe.
  *
  * <p>Version 1 does not store every record of a segment with out-of-order timestamps. {@link
  * #upgrade} writes the complete timeline to a second file, so that an older release can still use
@@ -45,7 +45,7 @@ public final class TimelineFile {
   public static final String SUFFIX = ".timeline";
 
   /** The suffix that is appended to the name of a version 1 file to name its upgraded copy. */
-  public static final String UPGRADED = ".upgraded";
+  public static final String UPGRADED_SUFFIX = ".upgraded";
 
   private static final int MAGIC = 0x5748544c;
   private static final int FIRST_VERSION = 1;
@@ -69,7 +69,10 @@ public final class TimelineFile {
     this.key = key;
   }
 
-  /** Returns the timeline file of a segment that Whence writes itself, either as a replica of a Kafka partition or as part of a log that clients append to directly. */
+  /**
+   * Returns the timeline file of a segment that Whence writes itself, either as a replica of a
+   * Kafka partition or as part of a log that clients append to directly.
+   */
   public static TimelineFile forLocalSegment(
       Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
@@ -122,7 +125,10 @@ public final class TimelineFile {
     Files.deleteIfExists(upgradedFile().path);
   }
 
-  /** Stores a timeline that describes every record of the segment. If the segment has a version 1 file, that file is kept and the timeline is written to a second file. */
+  /**
+   * Stores a timeline that describes every record of the segment. If the segment has a version 1
+   * file, that file is kept and the timeline is written to a second file.
+   */
   public void upgrade(SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline)
       throws IOException {
     boolean hasFirstVersion =
@@ -134,7 +140,7 @@ public final class TimelineFile {
   }
 
   private TimelineFile upgradedFile() {
-    return new TimelineFile(path.resolveSibling(path.getFileName() + UPGRADED), key);
+    return new TimelineFile(path.resolveSibling(path.getFileName() + UPGRADED_SUFFIX), key);
   }
 
   private byte[] encode(
@@ -293,7 +299,10 @@ public final class TimelineFile {
   }
 
   /**
-   * Marks a timeline from an older file as complete (describing every record) if possible. Older files do not list the offset gaps between records with equal timestamps. If the segment's record count shows that there are no such gaps, as it usually does, the timeline is complete. Otherwise, it is returned unchanged.
+   * Marks a timeline from an older file as complete (describing every record) if possible. Older
+   * files do not list the offset gaps between records with equal timestamps. If the segment's
+   * record count shows that there are no such gaps, as it usually does, the timeline is complete.
+   * Otherwise, it is returned unchanged.
    */
   private static SegmentTimeline completeIfProvable(SegmentTimeline timeline, Summary summary) {
     if (timeline.isComplete()) {

@@ -15,7 +15,8 @@ public final class TimelineSlot {
   private volatile boolean loadRequested;
 
   /**
-   * The log start offset at which an attempt to remove older records from the timeline failed because the log is corrupt, or -1 if no attempt has failed.
+   * The log start offset at which an attempt to remove older records from the timeline failed
+   * because the log is corrupt, or -1 if no attempt has failed.
    */
   private volatile long untrimmableOffset = -1;
 
@@ -32,7 +33,10 @@ public final class TimelineSlot {
     return loaded == null ? 0 : loaded.sizeInBytes();
   }
 
-  /** Records that a lookup needed the timeline, so that it is loaded in the background if timelines are configured to load lazily. */
+  /**
+   * Records that a lookup needed the timeline, so that it is loaded in the background if timelines
+   * are configured to load lazily.
+   */
   public void requestLoad() {
     if (!loadRequested) {
       loadRequested = true;
@@ -52,7 +56,7 @@ public final class TimelineSlot {
   }
 
   /** Evicts the timeline and returns whether it was loaded. */
-  public boolean drop() {
+  public boolean evict() {
     boolean wasLoaded = timeline != null;
     timeline = null;
     loadRequested = false;

@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  * @param withoutTimestampCount the number of data records that have no timestamp
  * @param minMs the smallest timestamp; greater than {@code maxMs} if no record has one
  * @param maxMs the largest timestamp
- * @param maxDisorderMs how far the timestamps are out of order: the largest amount by which a record is older than an earlier record in the same segment
+ * @param maxDisorderMs how far the timestamps are out of order: the largest amount by which a
+ *     record is older than an earlier record in the same segment
  */
 public record TimestampHealth(
     long recordCount, long withoutTimestampCount, long minMs, long maxMs, long maxDisorderMs) {

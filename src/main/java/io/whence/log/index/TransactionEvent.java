@@ -1,7 +1,8 @@
 package io.whence.log.index;
 
 /**
- * Describes whether a batch is transactional data, a commit marker, an abort marker or none of these. Immutable.
+ * Describes whether a batch is transactional data, a commit marker, an abort marker or none of
+ * these. Immutable.
  *
  * @param producerId the batch's producer ID; undefined for {@link Kind#NONE}
  * @param offset the batch's base offset; undefined for {@link Kind#NONE}

@@ -6,7 +6,9 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * An immutable list of a segment's transaction events (each transaction's first data batch and its commit or abort marker), in offset order. Appending returns a new list, which shares the backing array if there is spare capacity.
+ * An immutable list of a segment's transaction events (each transaction's first data batch and its
+ * commit or abort marker), in offset order. Appending returns a new list, which shares the backing
+ * array if there is spare capacity.
  */
 final class TransactionEvents extends AbstractList<TransactionEvent> implements RandomAccess {
   static final TransactionEvents NONE = new TransactionEvents(new TransactionEvent[0], 0);
@@ -23,7 +25,10 @@ final class TransactionEvents extends AbstractList<TransactionEvent> implements 
     this.count = count;
   }
 
-  /** Returns a new list with the event appended. Because the backing array is shared, this method may be called only on the newest list. */
+  /**
+   * Returns a new list with the event appended. Because the backing array is shared, this method
+   * may be called only on the newest list.
+   */
   TransactionEvents plus(TransactionEvent event) {
     TransactionEvent[] target =
         count < events.length

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The directory that stores the embedded source, which consists of the topics that this server hosts itself. The directory has Kafka-format checkpoint files and a lock file, which ensures that only one process uses it at a time. Thread-safe.
+ * The directory that stores the embedded source, which consists of the topics that this server
+ * hosts itself. The directory has Kafka-format checkpoint files and a lock file, which ensures that
+ * only one process uses it at a time. Thread-safe.
  */
 public final class DataDirectory implements PartitionLog.LogStartStore, AutoCloseable {
   private static final String KAFKA_META = "meta.properties";
@@ -24,9 +26,9 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   private final Object lock = new Object();
   private final Path path;
   private final DirectoryLock processLock;
-  private final Reserve reserve;
+  private final Reserve diskReserve;
   private final TopicsFile topics;
-  private final CleanShutdownMarker marker;
+  private final CleanShutdownMarker cleanShutdownMarker;
   private final OffsetCheckpoint recoveryPointFile;
   private final OffsetCheckpoint logStartFile;
   private final OffsetCheckpoint highWatermarkFile;
@@ -47,16 +49,16 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   private DataDirectory(Path path, DirectoryLock processLock) throws IOException {
     this.path = path;
     this.processLock = processLock;
-    this.reserve = new Reserve(path);
+    this.diskReserve = new Reserve(path);
     this.topics = new TopicsFile(path);
-    this.marker = new CleanShutdownMarker(path);
+    this.cleanShutdownMarker = new CleanShutdownMarker(path);
     this.recoveryPointFile = new OffsetCheckpoint(path.resolve(OffsetCheckpoint.RECOVERY_POINT));
     this.logStartFile = new OffsetCheckpoint(path.resolve(OffsetCheckpoint.LOG_START_OFFSET));
     this.highWatermarkFile = new OffsetCheckpoint(path.resolve(OffsetCheckpoint.HIGH_WATERMARK));
     this.recoveryPoints = new HashMap<>(recoveryPointFile.read());
     this.logStarts = new HashMap<>(logStartFile.read());
-    marker.delete();
-    reserve.ensureReserved();
+    cleanShutdownMarker.delete();
+    diskReserve.ensureReserved();
   }
 
   /**
@@ -108,10 +110,11 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   }
 
   /**
-   * Durably replaces the topic list after a topic deletion. If the disk is full, the write uses the space that {@link Reserve} has set aside.
+   * Durably replaces the topic list after a topic deletion. If the disk is full, the write uses the
+   * space that {@link Reserve} has set aside.
    */
   public void writeTopicsAfterDeletion(Iterable<TopicsFile.Entry> entries) throws IOException {
-    reserve.write(() -> topics.write(entries));
+    diskReserve.write(() -> topics.write(entries));
   }
 
   public Path partitionPath(TopicPartition partition) {
@@ -138,7 +141,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
       requireWritable();
       Map<TopicPartition, Long> updated = new HashMap<>(logStarts);
       updated.put(partition, logStartOffset);
-      reserve.write(() -> logStartFile.write(updated));
+      diskReserve.write(() -> logStartFile.write(updated));
       logStarts.put(partition, logStartOffset);
     }
   }
@@ -152,11 +155,11 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
       requireWritable();
       if (logStarts.keySet().removeAll(partitions)) {
         Map<TopicPartition, Long> updated = Map.copyOf(logStarts);
-        reserve.write(() -> logStartFile.write(updated));
+        diskReserve.write(() -> logStartFile.write(updated));
       }
       if (recoveryPoints.keySet().removeAll(partitions)) {
         Map<TopicPartition, Long> updated = Map.copyOf(recoveryPoints);
-        reserve.write(() -> recoveryPointFile.write(updated));
+        diskReserve.write(() -> recoveryPointFile.write(updated));
       }
     }
   }
@@ -174,18 +177,18 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
       recoveryPointFile.write(updated);
       recoveryPoints.clear();
       recoveryPoints.putAll(updated);
-      reserve.ensureReserved();
+      diskReserve.ensureReserved();
     }
   }
 
   /** Records a clean shutdown. Later writes fail. */
-  public void markClean(Map<TopicPartition, Long> highWatermarks) throws IOException {
+  public void markCleanShutdown(Map<TopicPartition, Long> highWatermarks) throws IOException {
     synchronized (lock) {
       requireWritable();
       writesDisabled = true;
       recoveryPointFile.write(highWatermarks);
       highWatermarkFile.write(highWatermarks);
-      marker.write();
+      cleanShutdownMarker.write();
     }
   }
 

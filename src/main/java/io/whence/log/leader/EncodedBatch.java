@@ -19,14 +19,17 @@ import java.util.List;
 final class EncodedBatch {
   private final ByteBuffer bytes;
   private final int recordCount;
-  private final long maxMs;
-  private final BatchStats.Timestamps timestamps;
+  private final long maxTimestampMs;
+  private final BatchStats.TimestampAccumulator timestamps;
 
   private EncodedBatch(
-      ByteBuffer bytes, int recordCount, long maxMs, BatchStats.Timestamps timestamps) {
+      ByteBuffer bytes,
+      int recordCount,
+      long maxTimestampMs,
+      BatchStats.TimestampAccumulator timestamps) {
     this.bytes = bytes;
     this.recordCount = recordCount;
-    this.maxMs = maxMs;
+    this.maxTimestampMs = maxTimestampMs;
     this.timestamps = timestamps;
   }
 
@@ -37,10 +40,10 @@ final class EncodedBatch {
    */
   static EncodedBatch of(AppendBatch batch, LogConfig config, long nowMs) {
     boolean usesCreateTime = config.timestampType() == TimestampType.CREATE_TIME;
-    BatchStats.Timestamps timestamps =
-        new BatchStats.Timestamps(config.timestampType(), PartitionLog.LEADER_EPOCH);
-    long beforeMaxMs = config.number(LogSetting.MESSAGE_TIMESTAMP_BEFORE_MAX_MS);
-    long afterMaxMs = config.number(LogSetting.MESSAGE_TIMESTAMP_AFTER_MAX_MS);
+    BatchStats.TimestampAccumulator timestamps =
+        new BatchStats.TimestampAccumulator(config.timestampType(), PartitionLog.LEADER_EPOCH);
+    long beforeMaxMs = config.getLong(LogSetting.MESSAGE_TIMESTAMP_BEFORE_MAX_MS);
+    long afterMaxMs = config.getLong(LogSetting.MESSAGE_TIMESTAMP_AFTER_MAX_MS);
     long maxMs = -1;
     for (int i = 0; i < batch.records().size(); i++) {
       long timestampMs = usesCreateTime ? batch.records().get(i).timestamp().orElse(nowMs) : nowMs;
@@ -49,15 +52,15 @@ final class EncodedBatch {
       maxMs = Math.max(maxMs, timestampMs);
     }
     ByteBuffer bytes = encode(batch, usesCreateTime, nowMs);
-    requireSize(bytes.limit(), config);
+    requireSizeWithinLimit(bytes.limit(), config);
     return new EncodedBatch(bytes, batch.records().size(), maxMs, timestamps);
   }
 
   private static ByteBuffer encode(AppendBatch batch, boolean usesCreateTime, long nowMs) {
     List<SourceRecord> records = batch.records();
     return usesCreateTime
-        ? RecordBatchBuilder.createTime(records, batch.codec(), nowMs)
-        : RecordBatchBuilder.logAppendTime(records, batch.codec(), nowMs);
+        ? RecordBatchBuilder.buildWithCreateTime(records, batch.codec(), nowMs)
+        : RecordBatchBuilder.buildWithLogAppendTime(records, batch.codec(), nowMs);
   }
 
   /** Assigns the base offset and leader epoch, and returns the encoded bytes. */
@@ -68,7 +71,11 @@ final class EncodedBatch {
 
   BatchStats stats(long baseOffset) {
     return timestamps.toStats(
-        baseOffset, baseOffset + recordCount - 1, bytes.limit(), maxMs, TransactionEvent.NONE);
+        baseOffset,
+        baseOffset + recordCount - 1,
+        bytes.limit(),
+        maxTimestampMs,
+        TransactionEvent.NONE);
   }
 
   private static void requireTimestampInRange(
@@ -104,9 +111,9 @@ final class EncodedBatch {
         timestampMs);
   }
 
-  private static void requireSize(int size, LogConfig config) {
-    LogSetting setting = config.batchLimit();
-    int limit = config.size(setting);
+  private static void requireSizeWithinLimit(int size, LogConfig config) {
+    LogSetting setting = config.batchSizeLimitSetting();
+    int limit = config.getInt(setting);
     if (size > limit) {
       throw WhenceException.of(
           ErrorReason.RECORD_TOO_LARGE,

@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tracks appends that have been written but not yet fsynced, so that a single flush (fsync) can make all of them durable.
- * An append succeeds only if a flush began after its write and no disk failure has occurred since
- * that write. Guarded by the log's lock. The callbacks from {@link #takeCompletions} must run
- * outside that lock.
+ * Tracks appends that have been written but not yet fsynced, so that a single flush (fsync) can
+ * make all of them durable. An append succeeds only if a flush began after its write and no disk
+ * failure has occurred since that write. Guarded by the log's lock. The callbacks from {@link
+ * #drainCompletions} must run outside that lock.
  */
 final class GroupCommit {
   private List<PendingAppend> pending = new ArrayList<>();
   private List<PendingAppend> flushing = new ArrayList<>();
   private final List<Runnable> completions = new ArrayList<>();
-  private boolean running;
+  private boolean flushTaskRunning;
 
   /** The number of failed flushes. */
-  private int failures;
+  private int failureCount;
 
   private record PendingAppend(OffsetRange range, CompletableFuture<OffsetRange> future) {}
 
@@ -28,45 +28,51 @@ final class GroupCommit {
    * A flush in progress.
    *
    * @param view the data that the flush makes durable
-   * @param failures the failure count when the flush began
+   * @param failureCountAtStart the failure count when the flush began
    */
-  record Flush(SegmentView view, int failures) {}
+  record Flush(SegmentView view, int failureCountAtStart) {}
 
-  /** Registers an append whose batch has been written but not yet flushed. Returns whether the caller must start a flush. */
+  /**
+   * Registers an append whose batch has been written but not yet flushed. Returns whether the
+   * caller must start a flush.
+   */
   boolean add(OffsetRange range, CompletableFuture<OffsetRange> future) {
     pending.add(new PendingAppend(range, future));
-    boolean mustStartFlush = !running;
-    running = true;
+    boolean mustStartFlush = !flushTaskRunning;
+    flushTaskRunning = true;
     return mustStartFlush;
   }
 
-  boolean isRunning() {
-    return running;
+  boolean isFlushTaskRunning() {
+    return flushTaskRunning;
   }
 
-  /** Returns whether any appends are still waiting for a flush. If there are none, also records that no flush task is running, so that the next append starts one. */
+  /**
+   * Returns whether any appends are still waiting for a flush. If there are none, also records that
+   * no flush task is running, so that the next append starts one.
+   */
   boolean needsFlush() {
-    running = !pending.isEmpty();
-    return running;
+    flushTaskRunning = !pending.isEmpty();
+    return flushTaskRunning;
   }
 
   /** Begins a flush of all pending appends. Returns empty if all of them have already failed. */
-  Optional<Flush> begin(SegmentView view) {
+  Optional<Flush> beginFlush(SegmentView view) {
     if (pending.isEmpty()) {
       return Optional.empty();
     }
     flushing = pending;
     pending = new ArrayList<>();
-    return Optional.of(new Flush(view, failures));
+    return Optional.of(new Flush(view, failureCount));
   }
 
   /** Returns true if no flush has failed since the given flush began. */
   boolean isValid(Flush flush) {
-    return flush.failures() == failures;
+    return flush.failureCountAtStart() == failureCount;
   }
 
   /** Completes the current flush and returns the number of appends that it covered. */
-  int succeed() {
+  int completeFlush() {
     int count = flushing.size();
     flushing.forEach(append -> completions.add(() -> append.future().complete(append.range())));
     flushing = new ArrayList<>();
@@ -79,7 +85,7 @@ final class GroupCommit {
    * @param highWatermark appends below this offset are already durable and succeed
    */
   void fail(RuntimeException failure, long highWatermark) {
-    failures++;
+    failureCount++;
     flushing.addAll(pending);
     pending = new ArrayList<>();
     for (PendingAppend append : flushing) {
@@ -93,9 +99,10 @@ final class GroupCommit {
   }
 
   /**
-   * Removes and returns the callbacks that complete the futures of finished appends, whether successful or failed.
+   * Removes and returns the callbacks that complete the futures of finished appends, whether
+   * successful or failed.
    */
-  List<Runnable> takeCompletions() {
+  List<Runnable> drainCompletions() {
     List<Runnable> callbacks = List.copyOf(completions);
     completions.clear();
     return callbacks;

@@ -19,34 +19,39 @@ import java.util.Optional;
  * watermark cover only fsynced data, so published records are never truncated. Not thread-safe;
  * callers hold the log's lock.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. <i>Trimming</i> a timeline removes the records below the log start offset, and can require rereading some records from the log.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. <i>Trimming</i> a timeline
+ * removes the records below the log start offset, and can require rereading some records from the
+ * log.
  */
 final class LeaderSegments extends LogSegments {
   /**
-   * The maximum number of offsets to reread from the log when trimming the active segment's timeline. The number is limited because the reread holds the log's lock and therefore blocks appends.
+   * The maximum number of offsets to reread from the log when trimming the active segment's
+   * timeline. The number is limited because the reread holds the log's lock and therefore blocks
+   * appends.
    */
   private static final long MAX_ACTIVE_TRIM_OFFSETS = 4096;
 
   private final List<Damage> damages;
 
   /** The fsynced part of the active segment. */
-  private SegmentView durable;
+  private SegmentView durableView;
 
   private boolean flushFailed;
 
   /**
-   * Creates an instance from segments that are already durable. {@code damages} lists the corrupt offset ranges, and must be ordered by offset.
+   * Creates an instance from segments that are already durable. {@code damages} lists the corrupt
+   * offset ranges, and must be ordered by offset.
    */
   LeaderSegments(List<LogSegment> segments, List<Damage> damages, long logStartOffset) {
     super(segments, logStartOffset);
     this.damages = new ArrayList<>(damages);
     sealed().forEach(LogSegment::closeForAppends);
-    this.durable = active().view();
+    this.durableView = active().view();
     trimToLogStart(Long.MAX_VALUE); // No limit, because appends have not started yet.
   }
 
   long highWatermark() {
-    return durable.index().nextOffset();
+    return durableView.index().nextOffset();
   }
 
   /** Returns the base offset of the segment at an index. */
@@ -62,7 +67,7 @@ final class LeaderSegments extends LogSegments {
   LogSnapshot snapshot() {
     return new LogSnapshot(
         sealedTable(),
-        durable,
+        durableView,
         LogExtent.of(logStartOffset, highWatermark()),
         AbortedTransactions.NONE,
         damages,
@@ -73,7 +78,7 @@ final class LeaderSegments extends LogSegments {
   void setDurable(SegmentView view) {
     // A concurrent roll may already have made more data durable.
     if (view.index().nextOffset() > highWatermark()) {
-      durable = view;
+      durableView = view;
     }
   }
 
@@ -81,8 +86,8 @@ final class LeaderSegments extends LogSegments {
   void add(LogSegment next) {
     active().closeForAppends();
     segments.add(next);
-    durable = next.view();
-    invalidateTable();
+    durableView = next.view();
+    invalidateSealedTable();
   }
 
   /** Records a failed flush: the unflushed tail must be truncated before the next append. */
@@ -93,14 +98,14 @@ final class LeaderSegments extends LogSegments {
   /** Truncates the tail left by a failed flush. */
   void truncateFailedTail() throws IOException {
     if (flushFailed) {
-      segments.set(segments.size() - 1, active().truncateTo(durable));
+      segments.set(segments.size() - 1, active().truncateTo(durableView));
       flushFailed = false;
     }
   }
 
   @Override
-  public List<LogSegment> raiseStart(long newLogStartOffset) {
-    List<LogSegment> removed = super.raiseStart(newLogStartOffset);
+  public List<LogSegment> raiseLogStartOffset(long newLogStartOffset) {
+    List<LogSegment> removed = super.raiseLogStartOffset(newLogStartOffset);
     damages.removeIf(damage -> damage.range().endOffset() <= newLogStartOffset);
     if (segments.size() == 1) {
       trimToLogStart(MAX_ACTIVE_TRIM_OFFSETS); // Sealed segments are trimmed outside the lock.
@@ -118,15 +123,15 @@ final class LeaderSegments extends LogSegments {
 
   private void setFirstTimeline(LogSegment firstSegment, SegmentTimeline trimmedTimeline) {
     firstSegment.setTimeline(trimmedTimeline, logStartOffset);
-    invalidateTable();
+    invalidateSealedTable();
     if (firstSegment == active()) {
-      boolean allDurable = durable.index().nextOffset() == firstSegment.nextOffset();
-      durable =
+      boolean allDurable = durableView.index().nextOffset() == firstSegment.nextOffset();
+      durableView =
           allDurable
               ? firstSegment.view()
               // Publish no timeline until the next flush, because the trimmed timeline also covers
               // unflushed records.
-              : new SegmentView(durable.file(), durable.index(), Optional.empty());
+              : new SegmentView(durableView.file(), durableView.index(), Optional.empty());
     }
   }
 
@@ -136,7 +141,8 @@ final class LeaderSegments extends LogSegments {
    * @param snapshotLogStartOffset the log start offset at the time when the records were reread
    * @param exactFromOffset the offset from which the existing timeline can be reused
    * @param rereadRecords the records between the log start offset and {@code exactFromOffset}
-   * @return false if the log start offset or the timeline changed concurrently, in which case nothing is trimmed and the caller can try again later
+   * @return false if the log start offset or the timeline changed concurrently, in which case
+   *     nothing is trimmed and the caller can try again later
    */
   boolean trimActiveTimeline(
       long snapshotLogStartOffset, long exactFromOffset, SegmentTimeline rereadRecords) {
@@ -180,7 +186,7 @@ final class LeaderSegments extends LogSegments {
    * Returns the sealed segments before the first corrupt one. Later segments must not be compacted,
    * because a tombstone there may delete a record in the corrupt range.
    */
-  List<LogSegment> intactSealed() {
+  List<LogSegment> compactableSegments() {
     List<LogSegment> intact = new ArrayList<>();
     for (int i = 0; i + 1 < segments.size() && isIntact(i); i++) {
       intact.add(segments.get(i));

@@ -6,7 +6,7 @@ import io.whence.log.segment.CompactionGroup;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.LogSegments;
-import io.whence.log.segment.RecordKeeper;
+import io.whence.log.segment.RecordRetentionFilter;
 import io.whence.log.segment.SegmentCleaner;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -42,12 +42,12 @@ final class LogCompactor {
   }
 
   /** Implements {@link PartitionLog#compact}. */
-  long compact(RecordKeeper recordKeeper) throws IOException {
+  long compact(RecordRetentionFilter recordKeeper) throws IOException {
     synchronized (compactionLock) {
       requireNotStopped();
       cleaner.requireNoUnfinishedSwap();
       return SegmentCleaner.compact(
-          intactSealed(),
+          compactableSegments(),
           context.config(),
           recordKeeper,
           this::requireNotStopped,
@@ -60,7 +60,8 @@ final class LogCompactor {
   void stop() {
     stopped = true;
     synchronized (compactionLock) {
-      // Intentionally empty. Acquiring the lock blocks until the running compaction has either deleted its output files or swapped them in. The directory can then be reopened safely.
+      // Intentionally empty. Acquiring the lock blocks until the running compaction has either
+      // deleted its output files or swapped them in. The directory can then be reopened safely.
     }
   }
 
@@ -74,9 +75,9 @@ final class LogCompactor {
     }
   }
 
-  private List<LogSegment> intactSealed() {
+  private List<LogSegment> compactableSegments() {
     synchronized (lock) {
-      return segments.intactSealed();
+      return segments.compactableSegments();
     }
   }
 
@@ -98,7 +99,7 @@ final class LogCompactor {
           };
       boolean swapped =
           cleaner.swap(lockedSegments, group, cleaned, replacement, install, writer::publish);
-      return swapped ? group.droppedCount() : 0;
+      return swapped ? group.removedRecordCount() : 0;
     }
   }
 }

@@ -20,11 +20,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches to a partition log. Batches are written while holding the log's lock. The fsync runs outside the lock, and one fsync covers all pending appends.
- * Maintains the invariants of {@link PartitionLog}. Thread-safe.
+ * Appends batches to a partition log. Batches are written while holding the log's lock. The fsync
+ * runs outside the lock, and one fsync covers all pending appends. Maintains the invariants of
+ * {@link PartitionLog}. Thread-safe.
  */
 final class LogWriter {
-  private static final long STOP_LIMIT_SECONDS = 60;
+  private static final long STOP_TIMEOUT_SECONDS = 60;
 
   private final Object lock;
   private final LogContext context;
@@ -33,7 +34,7 @@ final class LogWriter {
   private final LeaderSegments segments;
 
   @GuardedBy("lock")
-  private final GroupCommit commits = new GroupCommit();
+  private final GroupCommit groupCommit = new GroupCommit();
 
   @GuardedBy("lock")
   private @Nullable ErrorReason stopReason;
@@ -85,13 +86,13 @@ final class LogWriter {
         segments.truncateFailedTail();
         requireExpectedOffset(expectedBaseOffset);
         BatchStats stats = encoded.stats(segments.active().nextOffset());
-        if (segments.active().isFullFor(stats, context.config(), nowMs)) {
+        if (segments.active().shouldRoll(stats, context.config(), nowMs)) {
           roll();
         }
         segments
             .active()
             .append(encoded.assignOffsets(stats.baseOffset(), PartitionLog.LEADER_EPOCH), stats);
-        return commits.add(new OffsetRange(stats.baseOffset(), stats.lastOffset() + 1), future);
+        return groupCommit.add(new OffsetRange(stats.baseOffset(), stats.lastOffset() + 1), future);
       } catch (IOException e) {
         throw StorageFailures.ofWrite(e, segments.active().file().path());
       }
@@ -125,7 +126,10 @@ final class LogWriter {
     }
   }
 
-  /** Runs one flush. If more appends are pending, submits a new task to the executor instead of looping, so that a busy log cannot monopolize a thread. */
+  /**
+   * Runs one flush. If more appends are pending, submits a new task to the executor instead of
+   * looping, so that a busy log cannot monopolize a thread.
+   */
   private void flushOnce() {
     nextFlush().ifPresent(this::flush);
     notifyCompleted();
@@ -136,7 +140,7 @@ final class LogWriter {
 
   private boolean needsFlush() {
     synchronized (lock) {
-      boolean hasPendingAppends = commits.needsFlush();
+      boolean hasPendingAppends = groupCommit.needsFlush();
       if (!hasPendingAppends) {
         lock.notifyAll();
       }
@@ -146,7 +150,7 @@ final class LogWriter {
 
   private Optional<GroupCommit.Flush> nextFlush() {
     synchronized (lock) {
-      return commits.begin(segments.active().view());
+      return groupCommit.beginFlush(segments.active().view());
     }
   }
 
@@ -154,26 +158,26 @@ final class LogWriter {
     long startNanos = System.nanoTime();
     try {
       flush.view().file().force();
-      complete(flush, System.nanoTime() - startNanos);
+      completeFlush(flush, System.nanoTime() - startNanos);
     } catch (IOException | RuntimeException e) {
       synchronized (lock) {
-        if (commits.isValid(flush)) {
+        if (groupCommit.isValid(flush)) {
           failPending(e);
         }
       }
     }
   }
 
-  private void complete(GroupCommit.Flush flush, long nanos) {
+  private void completeFlush(GroupCommit.Flush flush, long nanos) {
     synchronized (lock) {
-      if (!commits.isValid(flush)) {
+      if (!groupCommit.isValid(flush)) {
         return; // A concurrent flush failure has already failed these appends.
       }
       segments.setDurable(flush.view());
       publish();
-      context.events().flushed(context.partition(), commits.succeed(), nanos);
+      context.events().flushed(context.partition(), groupCommit.completeFlush(), nanos);
       if (segments.active().isCheckpointDue(context.environment().checkpointBytes())) {
-        checkpointActive();
+        checkpointActiveSegment();
       }
     }
   }
@@ -185,7 +189,7 @@ final class LogWriter {
   @GuardedBy("lock")
   private void failPending(Exception cause) {
     WhenceException failure = StorageFailures.ofWrite(cause, segments.active().file().path());
-    commits.fail(failure, segments.highWatermark());
+    groupCommit.fail(failure, segments.highWatermark());
     segments.markFlushFailed();
     try {
       segments.truncateFailedTail();
@@ -196,7 +200,7 @@ final class LogWriter {
 
   /** Fsyncs and publishes all written data. */
   @GuardedBy("lock")
-  private void forceActive() throws IOException {
+  private void flushActiveSegment() throws IOException {
     try {
       segments.active().file().force();
       segments.setDurable(segments.active().view());
@@ -208,9 +212,9 @@ final class LogWriter {
   }
 
   @GuardedBy("lock")
-  private void checkpointActive() {
+  private void checkpointActiveSegment() {
     try {
-      forceActive();
+      flushActiveSegment();
       segments.active().writeCheckpoint();
     } catch (IOException e) {
       // A missing checkpoint only makes recovery slower.
@@ -222,7 +226,7 @@ final class LogWriter {
   void roll() throws IOException {
     synchronized (lock) {
       LogSegment previous = segments.active();
-      forceActive();
+      flushActiveSegment();
       LogSegment next = LogSegment.create(context, previous.nextOffset());
       previous.closeForAppends();
       context.seal(previous);
@@ -248,13 +252,13 @@ final class LogWriter {
   @GuardedBy("lock")
   private void awaitFlushes() throws IOException {
     boolean interrupted = false;
-    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_LIMIT_SECONDS);
-    while (commits.isRunning()) {
+    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_TIMEOUT_SECONDS);
+    while (groupCommit.isFlushTaskRunning()) {
       if (System.nanoTime() > endNanos) {
         throw new IOException(
             context.partition()
                 + ": fsync timed out after "
-                + STOP_LIMIT_SECONDS
+                + STOP_TIMEOUT_SECONDS
                 + "s; check the disk");
       }
       try {
@@ -284,14 +288,15 @@ final class LogWriter {
   }
 
   /**
-   * Completes append futures and notifies watchers. Must be called outside the lock, because the futures' callbacks and the watchers can run arbitrary code.
+   * Completes append futures and notifies watchers. Must be called outside the lock, because the
+   * futures' callbacks and the watchers can run arbitrary code.
    */
   void notifyCompleted() {
     List<Runnable> completions;
     synchronized (lock) {
-      completions = commits.takeCompletions();
+      completions = groupCommit.drainCompletions();
     }
     completions.forEach(Runnable::run);
-    watchers.notifyReached(snapshot);
+    watchers.notifyMatchingListeners(snapshot);
   }
 }

@@ -10,7 +10,7 @@ import io.whence.log.file.LeaderEpochCheckpoint;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
-import io.whence.log.segment.RecordKeeper;
+import io.whence.log.segment.RecordRetentionFilter;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
@@ -81,8 +81,11 @@ public final class PartitionLog {
   /**
    * Appends a batch only if its first record would get the expected offset.
    *
-   * @param expectedBaseOffset the expected log end offset, including appends that are not yet durable
-   * @return completes with the records' offsets once they are durable; fails with a {@link WhenceException} if the batch was not appended. The error reason is {@code CONFLICT} if the log end offset is not the expected one.
+   * @param expectedBaseOffset the expected log end offset, including appends that are not yet
+   *     durable
+   * @return completes with the records' offsets once they are durable; fails with a {@link
+   *     WhenceException} if the batch was not appended. The error reason is {@code CONFLICT} if the
+   *     log end offset is not the expected one.
    */
   public CompletionStage<OffsetRange> append(AppendBatch batch, long expectedBaseOffset) {
     return append(batch, OptionalLong.of(expectedBaseOffset));
@@ -95,8 +98,9 @@ public final class PartitionLog {
   }
 
   /**
-   * Registers a listener that runs when newly published records may have a timestamp at or after {@code targetMs}, and when the log is {@linkplain #abandon closed for deletion}. Take the {@link #snapshot}
-   * after registering, to avoid missing records.
+   * Registers a listener that runs when newly published records may have a timestamp at or after
+   * {@code targetMs}, and when the log is {@linkplain #closeForDeletion closed for deletion}. Take
+   * the {@link #snapshot} after registering, to avoid missing records.
    *
    * @param onRecords runs on a log thread, outside the lock; must not block
    */
@@ -122,7 +126,7 @@ public final class PartitionLog {
       if (newLogStartOffset > segments.highWatermark()) {
         throw aboveHighWatermark(newLogStartOffset);
       }
-      raiseStart(newLogStartOffset, "trim", store);
+      raiseLogStartOffset(newLogStartOffset, "trim", store);
       logStartOffset = segments.logStartOffset();
     }
     trimLoadedTimeline();
@@ -142,7 +146,10 @@ public final class PartitionLog {
         segments.highWatermark());
   }
 
-  /** Applies time-based and size-based retention. The new log start offset is passed to {@code store} before any segment is deleted. */
+  /**
+   * Applies time-based and size-based retention. The new log start offset is passed to {@code
+   * store} before any segment is deleted.
+   */
   public void applyRetention(LogStartStore store) throws IOException {
     try {
       synchronized (lock) {
@@ -151,7 +158,8 @@ public final class PartitionLog {
         }
         segments.truncateFailedTail();
         Retention retention = new Retention(context);
-        // Consider unflushed records too. Rolling the active segment would make them durable, and they may be too recent to delete.
+        // Consider unflushed records too. Rolling the active segment would make them durable, and
+        // they may be too recent to delete.
         List<SegmentView> views = segments.writtenViews();
         int count = retention.deletableSegments(views);
         if (count == 0) {
@@ -160,7 +168,7 @@ public final class PartitionLog {
         if (count == views.size()) {
           writer.roll();
         }
-        raiseStart(
+        raiseLogStartOffset(
             segments.baseOffsetAt(count),
             "retention",
             (p, offset) -> storeIfPossible(offset, store));
@@ -171,7 +179,9 @@ public final class PartitionLog {
   }
 
   /**
-   * Stores the log start offset, and logs a warning instead of throwing if that fails. If the offset is not stored, deleted segments may reappear after a crash, and retention then deletes them again.
+   * Stores the log start offset, and logs a warning instead of throwing if that fails. If the
+   * offset is not stored, deleted segments may reappear after a crash, and retention then deletes
+   * them again.
    */
   private void storeIfPossible(long offset, LogStartStore store) {
     try {
@@ -183,13 +193,13 @@ public final class PartitionLog {
   }
 
   @GuardedBy("lock")
-  private void raiseStart(long newLogStartOffset, String reason, LogStartStore store)
+  private void raiseLogStartOffset(long newLogStartOffset, String reason, LogStartStore store)
       throws IOException {
     if (newLogStartOffset <= segments.logStartOffset()) {
       return;
     }
     store.store(context.partition(), newLogStartOffset);
-    List<LogSegment> removed = segments.raiseStart(newLogStartOffset);
+    List<LogSegment> removed = segments.raiseLogStartOffset(newLogStartOffset);
     writer.publish();
     context.events().trimmed(context.partition(), newLogStartOffset, reason);
     for (LogSegment segment : removed) {
@@ -206,20 +216,23 @@ public final class PartitionLog {
    * Compacts and merges the sealed segments before the first corrupt one, preserving offsets.
    * Appends and reads continue; a second compaction waits for the first.
    *
-   * @param recordKeeper decides which records to keep, and is called once per record in offset order. It may drop a record only if a newer, durable record supersedes it.
+   * @param recordKeeper decides which records to keep, and is called once per record in offset
+   *     order. It may drop a record only if a newer, durable record supersedes it.
    * @return the number of removed records
    * @throws IOException if compaction fails; segments not yet replaced are unchanged
-   * @throws WhenceException {@code DAMAGED_LOG} if compaction finds new corruption, in which case segments not yet replaced are also unchanged; {@code DRAINING} if the log is closed
+   * @throws WhenceException {@code DAMAGED_LOG} if compaction finds new corruption, in which case
+   *     segments not yet replaced are also unchanged; {@code DRAINING} if the log is closed
    */
-  public long compact(RecordKeeper recordKeeper) throws IOException {
+  public long compact(RecordRetentionFilter recordKeeper) throws IOException {
     long removed = compactor.compact(recordKeeper);
     trimLoadedTimeline();
     return removed;
   }
 
   /**
-   * Removes the records below the log start offset from the first segment's timeline, if that timeline is in memory. Reads
-   * the log outside the lock, and does nothing if the log start offset changes concurrently.
+   * Removes the records below the log start offset from the first segment's timeline, if that
+   * timeline is in memory. Reads the log outside the lock, and does nothing if the log start offset
+   * changes concurrently.
    */
   public void trimLoadedTimeline() {
     LogSnapshot current = snapshot();
@@ -246,7 +259,8 @@ public final class PartitionLog {
             rereadRecords -> {
               synchronized (lock) {
                 if (!writer.isStopped()
-                    && segments.trimActiveTimeline(logStartOffset, exactFromOffset, rereadRecords)) {
+                    && segments.trimActiveTimeline(
+                        logStartOffset, exactFromOffset, rereadRecords)) {
                   writer.publish();
                 }
               }
@@ -276,7 +290,7 @@ public final class PartitionLog {
         try {
           segments.truncateFailedTail();
           segments.active().seal();
-          writeEpoch();
+          writeLeaderEpochCheckpoint();
         } finally {
           segments.closePermanently();
         }
@@ -287,7 +301,7 @@ public final class PartitionLog {
   }
 
   @GuardedBy("lock")
-  private void writeEpoch() throws IOException {
+  private void writeLeaderEpochCheckpoint() throws IOException {
     LeaderEpochCheckpoint epochs =
         new LeaderEpochCheckpoint(context.directory().resolve(LeaderEpochCheckpoint.FILE_NAME));
     if (segments.highWatermark() > segments.baseOffsetAt(0) && epochs.read().isEmpty()) {
@@ -296,7 +310,7 @@ public final class PartitionLog {
   }
 
   /** Closes the log before its files are deleted. */
-  public void abandon() throws IOException {
+  public void closeForDeletion() throws IOException {
     compactor.stop();
     try {
       synchronized (lock) {

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers a log for which this server is the leader, scanning only bytes after the last index
- * checkpoint. An incomplete, unacknowledged write at the end of the log is truncated. Corrupt data that was already acknowledged is left on disk, and its offsets are reported as a {@link Damage} (an unreadable range) and skipped. Not thread-safe; use one loader per partition.
+ * checkpoint. An incomplete, unacknowledged write at the end of the log is truncated. Corrupt data
+ * that was already acknowledged is left on disk, and its offsets are reported as a {@link Damage}
+ * (an unreadable range) and skipped. Not thread-safe; use one loader per partition.
  */
 public final class PartitionLogLoader {
   /** Suffixes of files that recovery deletes. */
@@ -45,7 +47,8 @@ public final class PartitionLogLoader {
   private Optional<UncheckedSegment> lastLoaded = Optional.empty();
 
   /**
-   * A loaded segment whose end has not yet been checked for incomplete or missing batches. Unless it is the last segment, it must contain all offsets up to {@code acknowledgedEnd} (exclusive).
+   * A loaded segment whose end has not yet been checked for incomplete or missing batches. Unless
+   * it is the last segment, it must contain all offsets up to {@code acknowledgedEnd} (exclusive).
    */
   private record UncheckedSegment(LoadedSegment loaded, long acknowledgedEnd) {}
 
@@ -90,7 +93,7 @@ public final class PartitionLogLoader {
     for (Damage damage : damages) {
       context.warn("corrupt data: " + damage);
     }
-    writeEpochs();
+    writeLeaderEpochCheckpoint();
     return new LeaderSegments(segments, damages, logStartOffset);
   }
 
@@ -99,10 +102,10 @@ public final class PartitionLogLoader {
     Path path = Objects.requireNonNull(logs.get(baseOffset), "segment file");
     long end = segments.isEmpty() ? 0 : segments.get(segments.size() - 1).nextOffset();
     if (baseOffset < end) {
-      removeOverlap(path, baseOffset, end);
+      deleteOverlappingSegment(path, baseOffset, end);
       return;
     }
-    Long nextBaseOffset = nextBase(baseOffset, logs);
+    Long nextBaseOffset = findNextBaseOffset(baseOffset, logs);
     LoadedSegment loaded =
         LoadedSegment.load(
             path,
@@ -114,7 +117,8 @@ public final class PartitionLogLoader {
       recoverSealed(lastLoaded.get(), logStartOffset);
     }
     lastLoaded =
-        Optional.of(new UncheckedSegment(loaded, nextBaseOffset == null ? recoveryPoint : nextBaseOffset));
+        Optional.of(
+            new UncheckedSegment(loaded, nextBaseOffset == null ? recoveryPoint : nextBaseOffset));
     segments.add(loaded.segment());
     loaded.warnings().forEach(context::warn);
   }
@@ -124,8 +128,8 @@ public final class PartitionLogLoader {
     LogSegment segment = sealed.loaded().segment();
     segment.closeForAppends();
     repairIndexes(segment);
-    if (segment.releaseBlocks(context.environment().memory())) {
-      segment.releaseTimeline(context.environment().memory());
+    if (segment.releaseBlockIndex(context.environment().memory())) {
+      segment.evictTimelineIfOverBudget(context.environment().memory());
     }
   }
 
@@ -133,7 +137,7 @@ public final class PartitionLogLoader {
    * Returns the base offset of the next segment, or null if there is none. Skips empty segments
    * other than the last one, because they may overlap the current segment.
    */
-  private static @Nullable Long nextBase(long baseOffset, NavigableMap<Long, Path> logs)
+  private static @Nullable Long findNextBaseOffset(long baseOffset, NavigableMap<Long, Path> logs)
       throws IOException {
     Long next = logs.higherKey(baseOffset);
     while (next != null
@@ -145,10 +149,10 @@ public final class PartitionLogLoader {
   }
 
   /**
-   * Deletes an empty segment that overlaps the previous segment. A failed roll can leave such a segment behind.
-   * Fails if the overlapping segment has data.
+   * Deletes an empty segment that overlaps the previous segment. A failed roll can leave such a
+   * segment behind. Fails if the overlapping segment has data.
    */
-  private void removeOverlap(Path path, long baseOffset, long end) throws IOException {
+  private void deleteOverlappingSegment(Path path, long baseOffset, long end) throws IOException {
     if (Files.size(path) > 0) {
       throw new CorruptFileException(
           path,
@@ -161,7 +165,10 @@ public final class PartitionLogLoader {
     context.warn("deleted an empty segment that overlaps the previous one: " + path);
   }
 
-  /** Truncates an incomplete write at the end of a segment. If the valid batches end before {@code acknowledgedEnd}, acknowledged data is missing, and corruption is reported instead. */
+  /**
+   * Truncates an incomplete write at the end of a segment. If the valid batches end before {@code
+   * acknowledgedEnd}, acknowledged data is missing, and corruption is reported instead.
+   */
   private void recoverTail(LoadedSegment loaded, long acknowledgedEnd, long logStartOffset)
       throws IOException {
     LogSegment segment = loaded.segment();
@@ -197,7 +204,8 @@ public final class PartitionLogLoader {
   private void repairIndexes(LogSegment segment) {
     try {
       if (segment.nextOffset() > recoveryPoint || segment.bytesSinceCheckpoint() > 0) {
-        // Fully checkpointed segments below the recovery point skip this repair, because their indexes were written before any crash.
+        // Fully checkpointed segments below the recovery point skip this repair, because their
+        // indexes were written before any crash.
         for (Path invalidIndex :
             KafkaIndexFiles.repair(context.directory(), segment.view().index())) {
           context.warn("rebuilt an invalid index from the log: " + invalidIndex);
@@ -230,15 +238,18 @@ public final class PartitionLogLoader {
     }
   }
 
-  /** Writes the leader epoch checkpoint if it is missing or corrupt. As in Kafka, nothing is written for an empty log. */
-  private void writeEpochs() {
+  /**
+   * Writes the leader epoch checkpoint if it is missing or corrupt. As in Kafka, nothing is written
+   * for an empty log.
+   */
+  private void writeLeaderEpochCheckpoint() {
     if (segments.stream().allMatch(LogSegment::isEmpty)) {
       return;
     }
     LeaderEpochCheckpoint epochs =
         new LeaderEpochCheckpoint(context.directory().resolve(LeaderEpochCheckpoint.FILE_NAME));
     try {
-      if (readEpochs(epochs).isEmpty()) {
+      if (readFirstEpoch(epochs).isEmpty()) {
         epochs.write(
             List.of(new EpochEntry(PartitionLog.LEADER_EPOCH, segments.get(0).baseOffset())));
       }
@@ -248,7 +259,7 @@ public final class PartitionLogLoader {
     }
   }
 
-  private Optional<EpochEntry> readEpochs(LeaderEpochCheckpoint epochs) throws IOException {
+  private Optional<EpochEntry> readFirstEpoch(LeaderEpochCheckpoint epochs) throws IOException {
     try {
       return epochs.read().stream().findFirst();
     } catch (CorruptFileException e) {

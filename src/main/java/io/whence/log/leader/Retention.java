@@ -27,11 +27,11 @@ final class Retention {
 
   /** Returns how many of the oldest segments to delete. */
   int deletableSegments(List<SegmentView> segments) {
-    return Math.max(countOverSize(segments), countExpired(segments));
+    return Math.max(countExceedingSizeLimit(segments), countExpired(segments));
   }
 
-  private int countOverSize(List<SegmentView> segments) {
-    long limit = context.config().number(LogSetting.RETENTION_BYTES);
+  private int countExceedingSizeLimit(List<SegmentView> segments) {
+    long limit = context.config().getLong(LogSetting.RETENTION_BYTES);
     if (limit < 0) {
       return 0;
     }
@@ -48,7 +48,7 @@ final class Retention {
   }
 
   private int countExpired(List<SegmentView> segments) {
-    long limit = context.config().number(LogSetting.RETENTION_MS);
+    long limit = context.config().getLong(LogSetting.RETENTION_MS);
     int count = 0;
     while (limit >= 0 && count < segments.size() && isExpired(segments.get(count), limit)) {
       count++;
@@ -69,7 +69,7 @@ final class Retention {
             .retentionBlocked(context.partition(), segment.index().baseOffset(), newestMs);
         return false;
       }
-      newestMs = newestUpToNow(segment);
+      newestMs = largestNonFutureTimestampMs(segment);
     }
     return nowMs - newestMs > limit;
   }
@@ -78,7 +78,7 @@ final class Retention {
    * Returns the segment's largest timestamp that is not in the future. If all timestamps are in the
    * future, returns the smallest one.
    */
-  private long newestUpToNow(SegmentView segment) {
+  private long largestNonFutureTimestampMs(SegmentView segment) {
     LogSnapshot log =
         new LogSnapshot(
             List.of(segment),

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The file that lists the topics of a data directory, in Kafka's checkpoint format. Each line has a name, ID,
- * partition count and settings. A topic with 0 partitions is being deleted. Not thread-safe.
+ * The file that lists the topics of a data directory, in Kafka's checkpoint format. Each line has a
+ * name, ID, partition count and settings. A topic with 0 partitions is being deleted. Not
+ * thread-safe.
  */
 public final class TopicsFile {
   public static final String FILE_NAME = "whence-topics";

@@ -23,9 +23,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the timelines of the newest segments of all sources in memory, within a memory budget. A periodic background run, called a <i>pass</i>, computes a {@link PreloadPlan} and then evicts and loads timelines accordingly. Appends and lookups never wait for a pass. Invariant: after each pass, the timelines fit into the budget, unless the timelines of the active segments alone exceed it. Thread-safe.
+ * Keeps the timelines of the newest segments of all sources in memory, within a memory budget. A
+ * periodic background run, called a <i>pass</i>, computes a {@link PreloadPlan} and then evicts and
+ * loads timelines accordingly. Appends and lookups never wait for a pass. Invariant: after each
+ * pass, the timelines fit into the budget, unless the timelines of the active segments alone exceed
+ * it. Thread-safe.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>complete</i> timeline describes every record. A <i>lookup-only</i> timeline is smaller, and supports only timestamp lookups.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>complete</i> timeline
+ * describes every record. A <i>lookup-only</i> timeline is smaller, and supports only timestamp
+ * lookups.
  */
 public final class Preload implements TimelineBudget {
   /** The maximum number of progress reports during startup. */
@@ -47,10 +53,11 @@ public final class Preload implements TimelineBudget {
   private final List<PreloadSource> sources = new CopyOnWriteArrayList<>();
 
   /** The total size of the timelines that were loaded while their segments were being opened. */
-  private final AtomicLong readAtStartBytes = new AtomicLong();
+  private final AtomicLong loadedAtOpenBytes = new AtomicLong();
 
   /**
-   * The total size of the timelines that are kept outside any segment, such as the READ_COMMITTED timelines of archives (broker log directories that are opened read-only).
+   * The total size of the timelines that are kept outside any segment, such as the READ_COMMITTED
+   * timelines of archives (broker log directories that are opened read-only).
    */
   private final AtomicLong reservedBytes = new AtomicLong();
 
@@ -97,17 +104,18 @@ public final class Preload implements TimelineBudget {
   }
 
   /**
-   * Reserves memory for timelines in the order in which their segments are opened, regardless of their age. The next pass then evicts and loads timelines so that the newest ones are in memory.
+   * Reserves memory for timelines in the order in which their segments are opened, regardless of
+   * their age. The next pass then evicts and loads timelines so that the newest ones are in memory.
    */
   @Override
   public boolean tryReserveAtStartup(long memoryBytes) {
     if (options.mode() != PreloadOptions.Mode.ALL) {
       return false;
     }
-    if (readAtStartBytes.addAndGet(memoryBytes) <= options.memoryBytes()) {
+    if (loadedAtOpenBytes.addAndGet(memoryBytes) <= options.memoryBytes()) {
       return true;
     }
-    readAtStartBytes.addAndGet(-memoryBytes);
+    loadedAtOpenBytes.addAndGet(-memoryBytes);
     return false;
   }
 
@@ -125,33 +133,36 @@ public final class Preload implements TimelineBudget {
     sources.add(source);
   }
 
-  /** Loads the timelines that must be in memory before startup completes, newest first. {@link #loadNext} loads the rest. */
+  /**
+   * Loads the timelines that must be in memory before startup completes, newest first. {@link
+   * #runPass} loads the rest.
+   */
   public void start(Executor loader, int threads, long nowMs) throws InterruptedException {
     synchronized (passLock) {
-      PreloadPlan plan = plan(nowMs);
+      PreloadPlan plan = createPlan(nowMs);
       evict(plan);
-      new StartupLoad(plan.awaited(options, nowMs)).run(loader, threads);
-      publishStatus(plan(nowMs), true);
+      new StartupLoad(plan.requiredAtStartup(options, nowMs)).run(loader, threads);
+      publishStatus(createPlan(nowMs), true);
     }
   }
 
-  private PreloadPlan plan(long nowMs) {
+  private PreloadPlan createPlan(long nowMs) {
     return PreloadPlan.of(sources, options, reservedBytes.get(), nowMs);
   }
 
   /** Loads the timelines that are required at startup on several threads, and reports progress. */
   private final class StartupLoad {
-    private final List<Candidate> awaited;
+    private final List<Candidate> requiredSegments;
     private final AtomicInteger nextIndex = new AtomicInteger();
     private final AtomicInteger finishedCount = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final Map<String, AtomicInteger> finishedBySource = new ConcurrentHashMap<>();
-    private final Map<String, Integer> awaitedBySource = new HashMap<>();
+    private final Map<String, Integer> requiredBySource = new HashMap<>();
 
     StartupLoad(List<Candidate> candidates) {
-      this.awaited = candidates;
+      this.requiredSegments = candidates;
       for (Candidate candidate : candidates) {
-        awaitedBySource.merge(candidate.source(), 1, Integer::sum);
+        requiredBySource.merge(candidate.source(), 1, Integer::sum);
         finishedBySource.putIfAbsent(candidate.source(), new AtomicInteger());
       }
     }
@@ -168,44 +179,45 @@ public final class Preload implements TimelineBudget {
             ? runtimeFailure
             : new IllegalStateException(e.getCause());
       } finally {
-        nextIndex.set(awaited.size()); // Prevent further loads from starting after an interrupt.
+        nextIndex.set(
+            requiredSegments.size()); // Prevent further loads from starting after an interrupt.
       }
     }
 
     private void loadInOrder() {
       for (int i = nextIndex.getAndIncrement();
-          i < awaited.size();
+          i < requiredSegments.size();
           i = nextIndex.getAndIncrement()) {
-        Candidate candidate = awaited.get(i);
+        Candidate candidate = requiredSegments.get(i);
         if (!candidate.isLoaded() && !stopped) {
           load(candidate, Long.MAX_VALUE);
         }
-        report(candidate);
+        reportProgress(candidate);
       }
     }
 
-    private void report(Candidate candidate) {
+    private void reportProgress(Candidate candidate) {
       long totalBytes = bytes.addAndGet(candidate.view().slot().sizeInBytes());
-      int step = Math.max(1, awaited.size() / PROGRESS_STEPS);
+      int step = Math.max(1, requiredSegments.size() / PROGRESS_STEPS);
       String source = candidate.source();
-      int sourceTotal = awaitedBySource.getOrDefault(source, 0);
+      int sourceTotal = requiredBySource.getOrDefault(source, 0);
       AtomicInteger counter =
           Objects.requireNonNull(finishedBySource.get(source), "progress counter of the source");
       int sourceFinished = counter.incrementAndGet();
       if (finishedCount.incrementAndGet() % step == 0 || sourceFinished == sourceTotal) {
-        events.progressed(source, sourceFinished, sourceTotal, totalBytes);
+        events.onProgress(source, sourceFinished, sourceTotal, totalBytes);
       }
     }
   }
 
   /** Runs one pass, which may read files. Returns whether more timelines remain to be loaded. */
-  public boolean loadNext(long nowMs) {
+  public boolean runPass(long nowMs) {
     synchronized (passLock) {
       long pass = passCount.incrementAndGet();
       trimTimelines();
-      PreloadPlan plan = plan(nowMs);
+      PreloadPlan plan = createPlan(nowMs);
       evict(plan);
-      long usedBytes = plan.fixedBytes() + loadedBytes(plan.toKeep());
+      long usedBytes = plan.nonEvictableBytes() + loadedBytes(plan.toKeep());
       int loads = 0;
       for (Candidate candidate : plan.toKeep()) {
         if (!candidate.isLoaded() && mayLoad(candidate, pass, loads)) {
@@ -214,8 +226,8 @@ public final class Preload implements TimelineBudget {
         }
       }
       for (Candidate candidate : plan.toKeep()) {
-        if (candidate.needsCompletion() && mayLoad(candidate, pass, loads)) {
-          usedBytes += complete(candidate, options.memoryBytes() - usedBytes);
+        if (candidate.needsUpgrade() && mayLoad(candidate, pass, loads)) {
+          usedBytes += upgradeToCompleteTimeline(candidate, options.memoryBytes() - usedBytes);
           loads++;
         }
       }
@@ -225,7 +237,9 @@ public final class Preload implements TimelineBudget {
   }
 
   private boolean mayLoad(Candidate candidate, long pass, int loads) {
-    return !stopped && loads < LOADS_PER_PASS && !candidate.files().isPaused(pass);
+    return !stopped
+        && loads < LOADS_PER_PASS
+        && !candidate.files().isTimelineLoadingSuspended(pass);
   }
 
   /**
@@ -256,8 +270,8 @@ public final class Preload implements TimelineBudget {
     }
     for (Candidate candidate : plan.toEvict()) {
       TimelineSlot slot = candidate.view().slot();
-      if (slot.drop()) {
-        events.dropped(candidate.log().partition(), candidate.view().index().baseOffset());
+      if (slot.evict()) {
+        events.onEvicted(candidate.log().partition(), candidate.view().index().baseOffset());
       }
     }
   }
@@ -278,7 +292,7 @@ public final class Preload implements TimelineBudget {
    * Replaces an incomplete timeline with the complete one, and returns the number of additional
    * bytes used. If this fails, the incomplete timeline stays in use.
    */
-  private long complete(Candidate candidate, long freeBytes) {
+  private long upgradeToCompleteTimeline(Candidate candidate, long freeBytes) {
     try {
       return install(candidate, candidate.files().readCompleteTimeline(), freeBytes);
     } catch (WhenceException e) {
@@ -293,7 +307,7 @@ public final class Preload implements TimelineBudget {
       return 0; // The plan used an estimated size. The next plan will use the exact size.
     }
     candidate.view().slot().set(Optional.of(timeline));
-    events.loaded(candidate.log().partition(), candidate.view().index().baseOffset());
+    events.onLoaded(candidate.log().partition(), candidate.view().index().baseOffset());
     // The log start may have moved into this segment since the plan's snapshot.
     candidate.log().trimFirstTimeline().run();
     return growth;
@@ -301,20 +315,21 @@ public final class Preload implements TimelineBudget {
 
   private void reportFailure(Candidate candidate, WhenceException failure, Runnable stopRetrying) {
     if (failure.reason().isRetriable()) {
-      candidate.files().pauseTimeline(passCount.get() + BACKOFF_PASSES);
+      candidate.files().suspendTimelineLoading(passCount.get() + BACKOFF_PASSES);
     } else {
       stopRetrying.run();
     }
-    events.failed(candidate.log().partition(), candidate.view().index().baseOffset(), failure);
+    events.onLoadFailed(
+        candidate.log().partition(), candidate.view().index().baseOffset(), failure);
   }
 
   @GuardedBy("passLock")
   private void publishStatus(PreloadPlan plan, boolean initialLoadFinished) {
-    int loaded = plan.fixedCount();
+    int loaded = plan.nonEvictableCount();
     int lookupOnly = 0;
     int unloaded = 0;
     int failed = 0;
-    long bytes = plan.fixedBytes();
+    long bytes = plan.nonEvictableBytes();
     for (List<Candidate> candidates : List.of(plan.toKeep(), plan.toEvict())) {
       for (Candidate candidate : candidates) {
         if (candidate.isLoaded()) {
@@ -329,7 +344,13 @@ public final class Preload implements TimelineBudget {
     }
     status =
         new PreloadStatus(
-            initialLoadFinished, loaded, lookupOnly, unloaded, failed, bytes, options.memoryBytes());
+            initialLoadFinished,
+            loaded,
+            lookupOnly,
+            unloaded,
+            failed,
+            bytes,
+            options.memoryBytes());
   }
 
   /** Prevents further loads. */

@@ -7,7 +7,9 @@ package io.whence.log.preload;
  *
  * @param memoryBytes the memory limit for all timelines, including those of active segments, which
  *     are always loaded
- * @param recentMs defines which segments are recent in mode {@code RECENT}. A segment is recent if its largest timestamp is at most this many milliseconds older than the largest timestamp across all segments.
+ * @param recentMs defines which segments are recent in mode {@code RECENT}. A segment is recent if
+ *     its largest timestamp is at most this many milliseconds older than the largest timestamp
+ *     across all segments.
  */
 public record PreloadOptions(long memoryBytes, Mode mode, long recentMs) {
 

@@ -10,19 +10,26 @@ import java.util.List;
 
 /**
  * Decides which timelines to keep in memory. The budget is assigned in three steps. First, the
- * timelines that cannot be evicted are counted. Second, the other segments are sorted by their largest timestamp, newest first, and each is assigned memory for its smaller lookup-only timeline ({@link SegmentTimeline#forLookups}) until the next one does not fit. Third, the remaining budget is used to replace lookup-only
- * timelines with complete ones, again newest first. Immutable.
+ * timelines that cannot be evicted are counted. Second, the other segments are sorted by their
+ * largest timestamp, newest first, and each is assigned memory for its smaller lookup-only timeline
+ * ({@link SegmentTimeline#forLookups}) until the next one does not fit. Third, the remaining budget
+ * is used to replace lookup-only timelines with complete ones, again newest first. Immutable.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>complete</i> timeline describes every record, whereas a <i>lookup-only</i> timeline supports only timestamp lookups.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>complete</i> timeline
+ * describes every record, whereas a <i>lookup-only</i> timeline supports only timestamp lookups.
  *
- * @param fixedBytes the size of the timelines that cannot be evicted: those of active and corrupt
- *     segments, and the READ_COMMITTED timelines of archives (broker log directories that are opened read-only)
- * @param fixedCount the number of segments with such a timeline
+ * @param nonEvictableBytes the size of the timelines that cannot be evicted: those of active and
+ *     corrupt segments, and the READ_COMMITTED timelines of archives (broker log directories that
+ *     are opened read-only)
+ * @param nonEvictableCount the number of segments with such a timeline
  * @param toKeep the segments to keep in memory, newest first
  * @param toEvict the remaining segments, newest first
  */
 record PreloadPlan(
-    long fixedBytes, int fixedCount, List<Candidate> toKeep, List<Candidate> toEvict) {
+    long nonEvictableBytes,
+    int nonEvictableCount,
+    List<Candidate> toKeep,
+    List<Candidate> toEvict) {
 
   /**
    * A segment whose timeline can be evicted and loaded again.
@@ -39,13 +46,16 @@ record PreloadPlan(
       return view.timeline().isPresent();
     }
 
-    /** Returns whether the loaded timeline is incomplete and should be upgraded, because the complete timeline fits into the budget. */
-    boolean needsCompletion() {
+    /**
+     * Returns whether the loaded timeline is incomplete and should be upgraded, because the
+     * complete timeline fits into the budget.
+     */
+    boolean needsUpgrade() {
       SegmentTimeline loaded = view.slot().timeline();
       return loaded != null && !loaded.isComplete() && !lookupOnly && !files.hasUpgradeFailed();
     }
 
-    long lookupBytes() {
+    long lookupOnlyBytes() {
       SegmentTimeline loaded = view.slot().timeline();
       return loaded == null ? files.lookupMemoryBytes() : loaded.lookupSizeInBytes();
     }
@@ -78,7 +88,7 @@ record PreloadPlan(
   static PreloadPlan of(
       List<PreloadSource> sources, PreloadOptions options, long reservedBytes, long nowMs) {
     Inventory inventory = new Inventory();
-    inventory.fixedBytes = reservedBytes;
+    inventory.nonEvictableBytes = reservedBytes;
     for (PreloadSource source : sources) {
       source.preloadedLogs().forEach(log -> inventory.add(source.name(), log));
     }
@@ -90,8 +100,8 @@ record PreloadPlan(
   /** Collects the segments of all logs, separating evictable timelines from the others. */
   private static final class Inventory {
     private final List<Candidate> candidates = new ArrayList<>();
-    private long fixedBytes;
-    private int fixedCount;
+    private long nonEvictableBytes;
+    private int nonEvictableCount;
 
     void add(String source, PreloadSource.Log log) {
       int count = log.snapshot().segmentCount();
@@ -99,19 +109,19 @@ record PreloadPlan(
         SegmentView view = log.snapshot().segment(i);
         boolean belowLogStart = view.index().nextOffset() <= log.snapshot().logStartOffset();
         if (belowLogStart && i + 1 < count) {
-          view.slot().drop();
+          view.slot().evict();
         } else if (view.index().blocks() instanceof StoredBlocks stored) {
           candidates.add(new Candidate(source, log, view, stored.files(), false));
         } else {
-          fixedBytes += view.slot().sizeInBytes();
-          fixedCount++;
+          nonEvictableBytes += view.slot().sizeInBytes();
+          nonEvictableCount++;
         }
       }
     }
   }
 
   private static PreloadPlan allocateBudget(Inventory inventory, PreloadOptions options) {
-    long capacity = options.memoryBytes() - inventory.fixedBytes;
+    long capacity = options.memoryBytes() - inventory.nonEvictableBytes;
     long free = capacity;
     List<Candidate> toKeep = new ArrayList<>();
     List<Candidate> toEvict = new ArrayList<>();
@@ -120,18 +130,20 @@ record PreloadPlan(
       boolean requested = options.mode() != PreloadOptions.Mode.LAZY || candidate.isRequested();
       if (!requested || budgetExhausted || candidate.files().isTimelineUnreadable()) {
         toEvict.add(candidate);
-      } else if (candidate.lookupBytes() > free) {
-        // The first timeline that does not fit ends the allocation. The exception is a timeline that is larger than the whole budget, which is skipped so that older segments can still be loaded.
-        budgetExhausted = candidate.lookupBytes() <= capacity;
+      } else if (candidate.lookupOnlyBytes() > free) {
+        // The first timeline that does not fit ends the allocation. The exception is a timeline
+        // that is larger than the whole budget, which is skipped so that older segments can still
+        // be loaded.
+        budgetExhausted = candidate.lookupOnlyBytes() <= capacity;
         toEvict.add(candidate);
       } else {
-        free -= candidate.lookupBytes();
+        free -= candidate.lookupOnlyBytes();
         toKeep.add(candidate);
       }
     }
     return new PreloadPlan(
-        inventory.fixedBytes,
-        inventory.fixedCount,
+        inventory.nonEvictableBytes,
+        inventory.nonEvictableCount,
         allocateCompleteTimelines(toKeep, free),
         toEvict);
   }
@@ -140,7 +152,7 @@ record PreloadPlan(
     long free = freeBytes;
     List<Candidate> planned = new ArrayList<>(toKeep.size());
     for (Candidate candidate : toKeep) {
-      long extra = Math.max(0, candidate.completeBytes() - candidate.lookupBytes());
+      long extra = Math.max(0, candidate.completeBytes() - candidate.lookupOnlyBytes());
       if (extra <= free) {
         free -= extra;
         planned.add(candidate);
@@ -154,7 +166,7 @@ record PreloadPlan(
   }
 
   /** Returns the segments whose timelines must be loaded before startup completes. */
-  List<Candidate> awaited(PreloadOptions options, long nowMs) {
+  List<Candidate> requiredAtStartup(PreloadOptions options, long nowMs) {
     if (options.mode() == PreloadOptions.Mode.LAZY || toKeep.isEmpty()) {
       return List.of();
     }
@@ -163,7 +175,8 @@ record PreloadPlan(
         options.mode() == PreloadOptions.Mode.ALL ? Long.MIN_VALUE : newestMs - options.recentMs();
     return toKeep.stream()
         .filter(candidate -> candidate.newestMs(nowMs) >= fromMs)
-        // A timeline without a file must be rebuilt, which can require scanning many GiB, so startup does not wait for it.
+        // A timeline without a file must be rebuilt, which can require scanning many GiB, so
+        // startup does not wait for it.
         .filter(candidate -> candidate.isLoaded() || candidate.files().hasTimelineFile())
         .toList();
   }

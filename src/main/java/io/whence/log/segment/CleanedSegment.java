@@ -15,10 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The output of compaction: one segment that replaces a group of consecutive segments. Until {@link #commit} is called, the file name ends in {@code .cleaned}, and recovery after a crash discards the file. After the commit, the new segment replaces the group even if the server crashes. Not thread-safe.
+ * The output of compaction: one segment that replaces a group of consecutive segments. Until {@link
+ * #commit} is called, the file name ends in {@code .cleaned}, and recovery after a crash discards
+ * the file. After the commit, the new segment replaces the group even if the server crashes. Not
+ * thread-safe.
  */
 public final class CleanedSegment {
-  private static final int WRITE_BYTES = 1 << 20;
+  private static final int WRITE_BUFFER_BYTES = 1 << 20;
 
   private final Path directory;
   private final SegmentFile file;
@@ -26,7 +29,7 @@ public final class CleanedSegment {
   private final BatchInspector inspector = new BatchInspector();
   private final BatchFilter filter = new BatchFilter(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private final RecordBatch batchView = new RecordBatch();
-  private final ByteBuffer pending = ByteBuffer.allocate(WRITE_BYTES);
+  private final ByteBuffer pending = ByteBuffer.allocate(WRITE_BUFFER_BYTES);
   private long writtenBytes;
 
   private CleanedSegment(Path directory, SegmentFile file, SegmentIndexBuilder builder) {
@@ -45,28 +48,30 @@ public final class CleanedSegment {
         directory,
         context.writableFile(path),
         new SegmentIndexBuilder(
-            baseOffset, context.config().size(LogSetting.INDEX_INTERVAL_BYTES)));
+            baseOffset, context.config().getInt(LogSetting.INDEX_INTERVAL_BYTES)));
   }
 
   /**
    * Appends the retained records of a segment.
    *
    * @param survey the source segment and the records that compaction removes from it
-   * @param isLast whether the segment is the last of its group. If so, its last batch is kept even if all of its records are removed, so that recovery sees no offset gap before the next segment.
+   * @param isLast whether the segment is the last of its group. If so, its last batch is kept even
+   *     if all of its records are removed, so that recovery sees no offset gap before the next
+   *     segment.
    */
-  void appendRetainedRecords(SegmentSurvey survey, boolean isLast, Cancellation cancellation)
+  void appendRetainedRecords(SegmentCleaningPlan survey, boolean isLast, Cancellation cancellation)
       throws IOException {
     SealedBatches batches = new SealedBatches(survey.segment().view(), cancellation);
     int firstRecordIndex = 0;
     while (batches.next()) {
       RecordBatch batch = batches.batch();
-      boolean copyUnchanged = SegmentSurvey.isTransactionMetadata(batch);
+      boolean copyUnchanged = SegmentCleaningPlan.isTransactionMetadata(batch);
       int count = copyUnchanged ? 0 : batch.recordCount();
-      if (copyUnchanged || (count > 0 && survey.keepsAll(firstRecordIndex, count))) {
+      if (copyUnchanged || (count > 0 && survey.retainsAll(firstRecordIndex, count))) {
         add(batch.bytes());
-      } else if (!survey.keepsNone(firstRecordIndex, count)) {
+      } else if (!survey.retainsNone(firstRecordIndex, count)) {
         int batchStartIndex = firstRecordIndex;
-        add(filter.filter(batch, i -> !survey.dropped().get(batchStartIndex + i)));
+        add(filter.filter(batch, i -> !survey.removedRecords().get(batchStartIndex + i)));
       } else if (isLast && batches.isLast()) {
         add(BatchFilter.emptyCopy(batch));
       }

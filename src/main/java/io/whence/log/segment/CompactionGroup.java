@@ -8,20 +8,21 @@ import java.util.List;
 
 /**
  * Consecutive segments that compaction merges into one. Their retained records fit within the size
- * and offset limits of a single segment. Each segment is represented by a {@link SegmentSurvey}, which identifies the records to remove from it. Not thread-safe.
+ * and offset limits of a single segment. Each segment is represented by a {@link
+ * SegmentCleaningPlan}, which identifies the records to remove from it. Not thread-safe.
  */
 public final class CompactionGroup {
   private final LogConfig config;
-  private final List<SegmentSurvey> surveys = new ArrayList<>();
+  private final List<SegmentCleaningPlan> surveys = new ArrayList<>();
 
   /**
    * The estimated size after compaction, including an empty batch that marks the end of the
    * segment.
    */
-  private long keptBytes = BatchFormat.RECORDS;
+  private long retainedBytes = BatchFormat.RECORDS;
 
   private long indexBytes;
-  private long droppedCount;
+  private long removedRecordCount;
 
   public CompactionGroup(LogConfig config) {
     this.config = config;
@@ -31,43 +32,44 @@ public final class CompactionGroup {
    * Adds the next segment to the group if it fits, and returns whether it was added. The first
    * segment always fits.
    */
-  public boolean tryAdd(SegmentSurvey survey) {
+  public boolean tryAdd(SegmentCleaningPlan survey) {
     SegmentIndex index = survey.segment().view().index();
-    long additionalIndexBytes = (index.blocks().blockCount() + 1L) * KafkaIndexFiles.TIME_ENTRY_BYTES;
+    long additionalIndexBytes =
+        (index.blocks().blockCount() + 1L) * KafkaIndexFiles.TIME_ENTRY_BYTES;
     if (!surveys.isEmpty() && !fits(survey, additionalIndexBytes)) {
       return false;
     }
     surveys.add(survey);
-    keptBytes += survey.keptBytes();
+    retainedBytes += survey.retainedBytes();
     indexBytes += additionalIndexBytes;
-    droppedCount += survey.dropped().cardinality();
+    removedRecordCount += survey.removedRecords().cardinality();
     return true;
   }
 
-  private boolean fits(SegmentSurvey survey, long additionalIndexBytes) {
-    return keptBytes + survey.keptBytes() <= config.number(LogSetting.SEGMENT_BYTES)
-        && indexBytes + additionalIndexBytes <= config.number(LogSetting.SEGMENT_INDEX_BYTES)
+  private boolean fits(SegmentCleaningPlan survey, long additionalIndexBytes) {
+    return retainedBytes + survey.retainedBytes() <= config.getLong(LogSetting.SEGMENT_BYTES)
+        && indexBytes + additionalIndexBytes <= config.getLong(LogSetting.SEGMENT_INDEX_BYTES)
         && survey.segment().nextOffset() - 1 - baseOffset() <= Integer.MAX_VALUE;
   }
 
   /** Returns whether there are records to remove or segments to merge. */
   public boolean needsRewrite() {
-    return droppedCount > 0 || surveys.size() > 1;
+    return removedRecordCount > 0 || surveys.size() > 1;
   }
 
   long baseOffset() {
     return surveys.get(0).segment().baseOffset();
   }
 
-  public long droppedCount() {
-    return droppedCount;
+  public long removedRecordCount() {
+    return removedRecordCount;
   }
 
-  public List<SegmentSurvey> surveys() {
+  public List<SegmentCleaningPlan> surveys() {
     return surveys;
   }
 
   public List<LogSegment> segments() {
-    return surveys.stream().map(SegmentSurvey::segment).toList();
+    return surveys.stream().map(SegmentCleaningPlan::segment).toList();
   }
 }

@@ -18,7 +18,8 @@ public final class DelayedDeleter implements LogEnvironment.FileDeleter {
   /**
    * Creates a deleter.
    *
-   * @param scheduler runs the deletions. Once it has been shut down, deletions stay pending until {@link #deletePending} is called.
+   * @param scheduler runs the deletions. Once it has been shut down, deletions stay pending until
+   *     {@link #deletePending} is called.
    * @param delay the time that readers are given to finish; must not be negative
    */
   public DelayedDeleter(ScheduledExecutorService scheduler, Duration delay) {

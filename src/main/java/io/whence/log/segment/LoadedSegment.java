@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A segment loaded from disk at startup. Only the batches that were written after the last checkpoint of its index are scanned.
+ * A segment loaded from disk at startup. Only the batches that were written after the last
+ * checkpoint of its index are scanned.
  *
  * @param segment the segment up to its last complete batch
  * @param damages the corrupt (unreadable) offset ranges between valid batches
@@ -52,11 +53,11 @@ public record LoadedSegment(
             baseOffset,
             size,
             stored.logStartOffset(),
-            context.config().size(LogSetting.INDEX_INTERVAL_BYTES));
+            context.config().getInt(LogSetting.INDEX_INTERVAL_BYTES));
     Optional<LogSegment> sealed =
         endOffset == Long.MAX_VALUE
             ? Optional.empty()
-            : checkpoint.sealed(
+            : checkpoint.loadSealed(
                 endOffset, endOffset > stored.recoveryPoint(), context.environment().memory());
     LoadedSegment loaded =
         sealed
@@ -69,12 +70,14 @@ public record LoadedSegment(
   private static LoadedSegment loadByScanning(
       SegmentFile file, long endOffset, SegmentCheckpoint checkpoint, LogContext context) {
     List<String> warnings = new ArrayList<>();
-    SegmentCheckpoint.Resumed resumed = checkpoint.resume(warnings);
+    SegmentCheckpoint.ScanResumeState resumed = checkpoint.resume(warnings);
     SegmentScanner.Result result =
         scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.SKIP, endOffset);
     if (resumed.builder().nextOffset() > endOffset) {
-      // The scan skipped corrupt data and then found batches whose offsets overlap the next segment. Such batches are not part of this log; they are bytes inside a record's payload that look like batches. Scan again, this time stopping at the corruption.
-      resumed = checkpoint.fromStart();
+      // The scan skipped corrupt data and then found batches whose offsets overlap the next
+      // segment. Such batches are not part of this log; they are bytes inside a record's payload
+      // that look like batches. Scan again, this time stopping at the corruption.
+      resumed = checkpoint.stateAtSegmentStart();
       result = scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.STOP, endOffset);
     }
     LogSegment segment =

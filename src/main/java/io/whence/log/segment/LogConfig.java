@@ -12,11 +12,11 @@ import java.util.TreeMap;
 public final class LogConfig {
   private final Map<String, String> overrides;
   private final EnumMap<LogSetting, String> values = new EnumMap<>(LogSetting.class);
-  private final boolean largeBatches;
+  private final boolean allowsLargeBatches;
 
   private LogConfig(Map<String, String> overrides, boolean allowLargeBatches) {
     this.overrides = Map.copyOf(overrides);
-    this.largeBatches = allowLargeBatches;
+    this.allowsLargeBatches = allowLargeBatches;
     for (LogSetting setting : LogSetting.values()) {
       values.put(setting, overrides.getOrDefault(setting.key(), setting.defaultValue()));
     }
@@ -44,7 +44,8 @@ public final class LogConfig {
                         "is not a setting; valid settings are "
                             + Arrays.stream(LogSetting.values()).map(LogSetting::key).toList()));
     if (!setting.allows(value)) {
-      throw invalid(key, value, "has the value '" + value + "'; expected " + setting.rule());
+      throw invalid(
+          key, value, "has the value '" + value + "'; expected " + setting.describeValidValues());
     }
   }
 
@@ -59,15 +60,18 @@ public final class LogConfig {
   }
 
   /**
-   * Returns a copy that allows batches larger than {@code segment.bytes}. Each such batch is stored in its own segment. Kafka rejects these batches when they are appended, but can read a log that contains them.
+   * Returns a copy that allows batches larger than {@code segment.bytes}. Each such batch is stored
+   * in its own segment. Kafka rejects these batches when they are appended, but can read a log that
+   * contains them.
    */
   public LogConfig withLargeBatches() {
     return new LogConfig(overrides, true);
   }
 
   /** Returns which setting limits the size of a batch. */
-  public LogSetting batchLimit() {
-    return !largeBatches && size(LogSetting.SEGMENT_BYTES) < size(LogSetting.MAX_MESSAGE_BYTES)
+  public LogSetting batchSizeLimitSetting() {
+    return !allowsLargeBatches
+            && getInt(LogSetting.SEGMENT_BYTES) < getInt(LogSetting.MAX_MESSAGE_BYTES)
         ? LogSetting.SEGMENT_BYTES
         : LogSetting.MAX_MESSAGE_BYTES;
   }
@@ -93,11 +97,11 @@ public final class LogConfig {
     return "ignore".equals(values.get(LogSetting.RETENTION_FUTURE_TIMESTAMPS));
   }
 
-  public long number(LogSetting setting) {
+  public long getLong(LogSetting setting) {
     return Long.parseLong(String.valueOf(values.get(setting)));
   }
 
-  public int size(LogSetting setting) {
-    return Math.toIntExact(number(setting));
+  public int getInt(LogSetting setting) {
+    return Math.toIntExact(getLong(setting));
   }
 }

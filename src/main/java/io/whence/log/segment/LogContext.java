@@ -27,21 +27,25 @@ public record LogContext(
     return new SegmentFile(path, true, environment.disk(), events());
   }
 
-  /** Marks a segment as deleted by renaming its file, and deletes the file later, once readers of older snapshots have finished. */
+  /**
+   * Marks a segment as deleted by renaming its file, and deletes the file later, once readers of
+   * older snapshots have finished.
+   */
   public void deleteLater(LogSegment segment) throws IOException {
     environment.deleter().deleteLater(segment.markDeleted());
   }
 
   /**
-   * Seals a segment (fsyncs it and writes its index files) and releases its block index, the sparse index of file positions, from memory. A failure is only logged as a warning,
-   * because indexes can be rebuilt from the log.
+   * Seals a segment (fsyncs it and writes its index files) and releases its block index, the sparse
+   * index of file positions, from memory. A failure is only logged as a warning, because indexes
+   * can be rebuilt from the log.
    *
    * @return whether the block index was released
    */
   public boolean seal(LogSegment segment) {
     try {
       segment.seal();
-      return segment.releaseBlocks(environment.memory());
+      return segment.releaseBlockIndex(environment.memory());
     } catch (IOException e) {
       warn("could not write indexes: " + e);
       return false;

@@ -12,7 +12,9 @@ import java.util.concurrent.Executor;
  *
  * @param flusher a small thread pool that runs fsyncs
  * @param deleter deletes the files of removed segments after a delay
- * @param checkpointBytes the number of bytes appended to the active segment between two index checkpoints. This limits how much data is rescanned after a crash. If one eighth of the segment's size is larger than this value, that amount is used instead.
+ * @param checkpointBytes the number of bytes appended to the active segment between two index
+ *     checkpoints. This limits how much data is rescanned after a crash. If one eighth of the
+ *     segment's size is larger than this value, that amount is used instead.
  * @param events the listener for log events
  * @param disk performs I/O on .log files
  * @param memory the caches and memory limits shared by all logs

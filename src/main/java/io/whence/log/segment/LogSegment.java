@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * A segment of a log that this server writes. Only the last segment of a log is appended to. Only
  * one thread may write at a time; readers use the immutable {@link #view}.
  *
- * <p>Each segment has two Whence indexes: the block index and the timeline. The <i>block index</i> stores the file position and timestamp range of each block (a group of consecutive batches). The <i>timeline</i> is an exact timestamp-to-offset index. An <i>index checkpoint</i> writes both to disk.
+ * <p>Each segment has two Whence indexes: the block index and the timeline. The <i>block index</i>
+ * stores the file position and timestamp range of each block (a group of consecutive batches). The
+ * <i>timeline</i> is an exact timestamp-to-offset index. An <i>index checkpoint</i> writes both to
+ * disk.
  */
 public final class LogSegment {
   /** The suffixes of the index files that are derived from the .log file. */
@@ -39,7 +42,7 @@ public final class LogSegment {
           SegmentNames.TIME_INDEX,
           BlockIndexFile.SUFFIX,
           TimelineFile.SUFFIX,
-          TimelineFile.SUFFIX + TimelineFile.UPGRADED);
+          TimelineFile.SUFFIX + TimelineFile.UPGRADED_SUFFIX);
 
   /** In a large segment, at most 1/8 of the bytes are appended between two index checkpoints. */
   private static final int CHECKPOINT_SIZE_DIVISOR = 8;
@@ -50,7 +53,10 @@ public final class LogSegment {
   private final int indexIntervalBytes;
   private final long createdMs;
 
-  /** Builds the indexes as batches are appended. {@link #releaseBlocks} sets this field to null, after which {@link #view} is always non-null. */
+  /**
+   * Builds the indexes as batches are appended. {@link #releaseBlockIndex} sets this field to null,
+   * after which {@link #view} is always non-null.
+   */
   private @Nullable SegmentIndexBuilder builder;
 
   private @Nullable SegmentView view;
@@ -126,7 +132,7 @@ public final class LogSegment {
       discard(file, e);
       throw e;
     }
-    int interval = context.config().size(LogSetting.INDEX_INTERVAL_BYTES);
+    int interval = context.config().getInt(LogSetting.INDEX_INTERVAL_BYTES);
     SegmentIndexBuilder builder = new SegmentIndexBuilder(baseOffset, interval);
     return new LogSegment(directory, file, builder, context.nowMs(), Checkpoint.NONE);
   }
@@ -235,14 +241,14 @@ public final class LogSegment {
   }
 
   /**
-   * Returns whether a new segment must be rolled before appending a batch, using the same rules as Kafka. An empty segment is
-   * never rolled, because the new segment would have the same base offset. A batch that exceeds the
-   * segment size therefore gets its own segment.
+   * Returns whether a new segment must be rolled before appending a batch, using the same rules as
+   * Kafka. An empty segment is never rolled, because the new segment would have the same base
+   * offset. A batch that exceeds the segment size therefore gets its own segment.
    */
-  public boolean isFullFor(BatchStats batch, LogConfig config, long nowMs) {
+  public boolean shouldRoll(BatchStats batch, LogConfig config, long nowMs) {
     return !isEmpty()
         && (wouldExceedSizeLimits(batch, config, PendingBatches.NONE)
-            || isTooOldFor(batch, config, nowMs));
+            || wouldExceedSegmentMs(batch, config, nowMs));
   }
 
   /**
@@ -251,20 +257,20 @@ public final class LogSegment {
    * @param pending the batches that will be appended before this one
    */
   public boolean wouldExceedSizeLimits(BatchStats batch, LogConfig config, PendingBatches pending) {
-    long sizeBytes = (long) sizeBytes() + pending.bytes();
-    return sizeBytes > config.number(LogSetting.SEGMENT_BYTES) - batch.sizeBytes()
-        || hasFullIndex(config, pending.entries(indexIntervalBytes))
+    long sizeBytes = (long) sizeBytes() + pending.sizeInBytes();
+    return sizeBytes > config.getLong(LogSetting.SEGMENT_BYTES) - batch.sizeBytes()
+        || hasFullIndex(config, pending.maxIndexEntries(indexIntervalBytes))
         || batch.lastOffset() - baseOffset() > Integer.MAX_VALUE;
   }
 
-  private boolean isTooOldFor(BatchStats batch, LogConfig config, long nowMs) {
+  private boolean wouldExceedSegmentMs(BatchStats batch, LogConfig config, long nowMs) {
     long firstMs = builder().firstBatchMaxMs();
     long ageMs = firstMs >= 0 ? batch.headerMaxMs() - firstMs : nowMs - createdMs;
-    return ageMs > config.number(LogSetting.SEGMENT_MS);
+    return ageMs > config.getLong(LogSetting.SEGMENT_MS);
   }
 
   private boolean hasFullIndex(LogConfig config, long pendingEntries) {
-    long bytes = config.number(LogSetting.SEGMENT_INDEX_BYTES);
+    long bytes = config.getLong(LogSetting.SEGMENT_INDEX_BYTES);
     // The last slot of the time index is reserved for the entry that is written on sealing.
     return builder().offsetEntryCount() + pendingEntries
             >= bytes / KafkaIndexFiles.OFFSET_ENTRY_BYTES
@@ -349,7 +355,7 @@ public final class LogSegment {
    *
    * @return whether the block index was released
    */
-  public boolean releaseBlocks(LogMemory memory) {
+  public boolean releaseBlockIndex(LogMemory memory) {
     SegmentView current = view();
     if (builder == null || checkpoint.blocks().isEmpty() || bytesSinceCheckpoint() != 0) {
       return false;
@@ -381,9 +387,10 @@ public final class LogSegment {
   }
 
   /**
-   * Evicts the timeline from memory if it is stored on disk and does not fit into the memory budget. Called during startup.
+   * Evicts the timeline from memory if it is stored on disk and does not fit into the memory
+   * budget. Called during startup.
    */
-  public void releaseTimeline(LogMemory memory) {
+  public void evictTimelineIfOverBudget(LogMemory memory) {
     TimelineSlot slot = view().slot();
     if (checkpoint.hasTimeline() && !memory.timelines().tryReserveAtStartup(slot.sizeInBytes())) {
       slot.set(Optional.empty());

@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments and start offset of a writable log. The last segment is active and all others are sealed (closed for appends). Not thread-safe; callers hold the log's lock.
+ * The segments and start offset of a writable log. The last segment is active and all others are
+ * sealed (closed for appends). Not thread-safe; callers hold the log's lock.
  */
 public abstract class LogSegments {
   /** Ordered by base offset and never empty. */
@@ -15,7 +16,10 @@ public abstract class LogSegments {
 
   protected long logStartOffset;
 
-  /** A cached search table of the sealed segments, which log snapshots share. Reset to null whenever the sealed segments change. */
+  /**
+   * A cached search table of the sealed segments, which log snapshots share. Reset to null whenever
+   * the sealed segments change.
+   */
   private @Nullable SegmentTable sealedTable;
 
   protected LogSegments(List<LogSegment> segments, long logStartOffset) {
@@ -46,11 +50,14 @@ public abstract class LogSegments {
    * Discards the cached table. Must be called whenever a sealed segment is added or removed, or its
    * view changes.
    */
-  public final void invalidateTable() {
+  public final void invalidateSealedTable() {
     sealedTable = null;
   }
 
-  /** Returns whether the given consecutive segments are all still in the log and sealed. The list must not be empty. */
+  /**
+   * Returns whether the given consecutive segments are all still in the log and sealed. The list
+   * must not be empty.
+   */
   public final boolean contains(List<LogSegment> group) {
     int from = segments.indexOf(group.get(0));
     int to = from + group.size();
@@ -63,16 +70,19 @@ public abstract class LogSegments {
     segments.subList(from, from + group.size()).clear();
     replacement.closeForAppends();
     segments.add(from, replacement);
-    invalidateTable();
+    invalidateSealedTable();
   }
 
-  /** Raises the log start offset and returns the segments that were removed as a result. The new offset must not exceed the log end offset. */
-  public List<LogSegment> raiseStart(long newLogStartOffset) {
+  /**
+   * Raises the log start offset and returns the segments that were removed as a result. The new
+   * offset must not exceed the log end offset.
+   */
+  public List<LogSegment> raiseLogStartOffset(long newLogStartOffset) {
     logStartOffset = newLogStartOffset;
     List<LogSegment> below = segments.subList(0, countBelow(newLogStartOffset));
     List<LogSegment> removed = List.copyOf(below);
     below.clear();
-    invalidateTable();
+    invalidateSealedTable();
     return removed;
   }
 

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A topic setting. Settings that also exist in Kafka have the same name and default value as in Kafka. The constants are declared in the order in which the documentation lists them.
+ * A topic setting. Settings that also exist in Kafka have the same name and default value as in
+ * Kafka. The constants are declared in the order in which the documentation lists them.
  */
 public enum LogSetting {
   SEGMENT_BYTES(
@@ -105,7 +106,7 @@ public enum LogSetting {
   }
 
   /** Describes the valid values. */
-  public String rule() {
+  public String describeValidValues() {
     return choices.isEmpty() ? "a whole number from " + min + " to " + max : "one of " + choices;
   }
 

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Notifies listeners when a log may have new records at or after their target timestamps. If there are no listeners, checking for notifications costs only one volatile read. Otherwise, the check also reads the largest timestamp of the newest segments. Thread-safe.
+ * Notifies listeners when a log may have new records at or after their target timestamps. If there
+ * are no listeners, checking for notifications costs only one volatile read. Otherwise, the check
+ * also reads the largest timestamp of the newest segments. Thread-safe.
  *
  * <p>No notification is lost. The writer publishes the log end before it reads {@link
  * #lowestTargetMs}, and a listener registers its target before it reads the log end, so at least
@@ -15,15 +17,19 @@ import java.util.TreeMap;
  */
 public final class LogWatchers {
   /**
-   * The value of {@link #lowestTargetMs} when there are no listeners. A listener's target timestamp is capped just below this value. At worst, the cap causes a harmless extra notification.
+   * The value of {@link #lowestTargetMs} when there are no listeners. A listener's target timestamp
+   * is capped just below this value. At worst, the cap causes a harmless extra notification.
    */
   private static final long NO_TARGET = Long.MAX_VALUE;
 
   private final Object lock = new Object();
 
-  /** The listeners, ordered by target timestamp. The log's writer thread also acquires {@code lock}, so it must be held only for brief in-memory work. */
+  /**
+   * The listeners, ordered by target timestamp. The log's writer thread also acquires {@code lock},
+   * so it must be held only for brief in-memory work.
+   */
   @GuardedBy("lock")
-  private final TreeMap<Target, Runnable> byTarget = new TreeMap<>();
+  private final TreeMap<Target, Runnable> listenersByTarget = new TreeMap<>();
 
   @GuardedBy("lock")
   private long nextSequence;
@@ -31,7 +37,8 @@ public final class LogWatchers {
   private volatile long lowestTargetMs = NO_TARGET;
 
   /**
-   * The offset up to which listeners have been notified. Concurrent updates can move it backward, which is harmless because it only causes duplicate notifications.
+   * The offset up to which listeners have been notified. Concurrent updates can move it backward,
+   * which is harmless because it only causes duplicate notifications.
    */
   private volatile long notifiedOffset;
 
@@ -43,21 +50,25 @@ public final class LogWatchers {
   public LogWatch add(long targetMs, Runnable onRecords) {
     synchronized (lock) {
       Target target = new Target(Math.min(targetMs, NO_TARGET - 1), nextSequence++);
-      byTarget.put(target, onRecords);
-      lowestTargetMs = byTarget.firstKey().targetMs();
+      listenersByTarget.put(target, onRecords);
+      lowestTargetMs = listenersByTarget.firstKey().targetMs();
       return () -> remove(target);
     }
   }
 
   private void remove(Target target) {
     synchronized (lock) {
-      byTarget.remove(target);
-      lowestTargetMs = byTarget.isEmpty() ? NO_TARGET : byTarget.firstKey().targetMs();
+      listenersByTarget.remove(target);
+      lowestTargetMs =
+          listenersByTarget.isEmpty() ? NO_TARGET : listenersByTarget.firstKey().targetMs();
     }
   }
 
-  /** Notifies each listener for which a new record may have a timestamp at or after the listener's target. The caller must not hold the log's lock. */
-  public void notifyReached(LogSnapshot log) {
+  /**
+   * Notifies each listener for which a new record may have a timestamp at or after the listener's
+   * target. The caller must not hold the log's lock.
+   */
+  public void notifyMatchingListeners(LogSnapshot log) {
     long lowest = lowestTargetMs;
     if (lowest == NO_TARGET) {
       return;
@@ -93,13 +104,14 @@ public final class LogWatchers {
 
   private List<Runnable> listenersUpTo(long largestMs) {
     synchronized (lock) {
-      return List.copyOf(byTarget.headMap(new Target(largestMs, Long.MAX_VALUE), true).values());
+      return List.copyOf(
+          listenersByTarget.headMap(new Target(largestMs, Long.MAX_VALUE), true).values());
     }
   }
 
   public int count() {
     synchronized (lock) {
-      return byTarget.size();
+      return listenersByTarget.size();
     }
   }
 

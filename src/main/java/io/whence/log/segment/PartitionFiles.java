@@ -75,7 +75,9 @@ public final class PartitionFiles {
   }
 
   /**
-   * Deletes the segments that are entirely below the log start offset, except for the last segment. Such segments remain if the server stopped while it was trimming (deleting the oldest records of) the log.
+   * Deletes the segments that are entirely below the log start offset, except for the last segment.
+   * Such segments remain if the server stopped while it was trimming (deleting the oldest records
+   * of) the log.
    *
    * @param logs the segment files by base offset; deleted files are removed from the map
    */

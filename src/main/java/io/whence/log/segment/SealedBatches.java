@@ -11,13 +11,16 @@ import io.whence.record.BatchFault;
 import io.whence.record.RecordBatch;
 import java.util.Optional;
 
-/** Iterates over the batches of a sealed segment (a segment that has been rolled and no longer accepts appends), and validates each batch. Not thread-safe. */
+/**
+ * Iterates over the batches of a sealed segment (a segment that has been rolled and no longer
+ * accepts appends), and validates each batch. Not thread-safe.
+ */
 final class SealedBatches {
   private final SegmentView view;
   private final BatchWindow window;
   private final Cancellation cancellation;
   private long position;
-  private long end;
+  private long nextPosition;
   private long previousLastOffset;
 
   SealedBatches(SegmentView view, Cancellation cancellation) {
@@ -35,17 +38,17 @@ final class SealedBatches {
    * @throws WhenceException {@code DAMAGED_LOG} if the batch is corrupt
    */
   boolean next() {
-    if (end == window.size()) {
+    if (nextPosition == window.size()) {
       return false;
     }
     cancellation.check();
-    position = end;
+    position = nextPosition;
     Optional<BatchFault> fault = window.moveTo(position, previousLastOffset);
     if (fault.isPresent()) {
       throw reportCorruption(fault.get().expected(), fault.get().found());
     }
     previousLastOffset = window.batch().lastOffset();
-    end += window.batch().sizeInBytes();
+    nextPosition += window.batch().sizeInBytes();
     return true;
   }
 
@@ -55,7 +58,7 @@ final class SealedBatches {
   }
 
   boolean isLast() {
-    return end == window.size();
+    return nextPosition == window.size();
   }
 
   WhenceException reportCorruption(String expected, String found) {

@@ -24,11 +24,15 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the index files of a segment when its log is opened. An index file is used only if it matches the current contents of the .log file. Not thread-safe.
+ * Loads the index files of a segment when its log is opened. An index file is used only if it
+ * matches the current contents of the .log file. Not thread-safe.
  *
- * <p>Each segment has two Whence indexes: the <i>block index</i>, which stores the file position and timestamp range of each block (a run of consecutive batches), and the <i>timeline</i>, an exact timestamp-to-offset index. A segment is <i>sealed</i> once it has been rolled.
+ * <p>Each segment has two Whence indexes: the <i>block index</i>, which stores the file position
+ * and timestamp range of each block (a run of consecutive batches), and the <i>timeline</i>, an
+ * exact timestamp-to-offset index. A segment is <i>sealed</i> once it has been rolled.
  *
- * <p>This class writes to disk in only one case: it replaces an incomplete timeline file that an older release wrote.
+ * <p>This class writes to disk in only one case: it replaces an incomplete timeline file that an
+ * older release wrote.
  */
 final class SegmentCheckpoint {
   private final SegmentFile log;
@@ -72,7 +76,7 @@ final class SegmentCheckpoint {
    * @param builder contains the batches that are already indexed
    * @param checkpoint describes the index files that are on disk
    */
-  record Resumed(SegmentIndexBuilder builder, Checkpoint checkpoint) {}
+  record ScanResumeState(SegmentIndexBuilder builder, Checkpoint checkpoint) {}
 
   Path directory() {
     return directory;
@@ -89,7 +93,7 @@ final class SegmentCheckpoint {
    * @param endOffset the base offset of the next segment
    * @param verifyBlocks whether to verify the block index file now instead of on first use
    */
-  Optional<LogSegment> sealed(long endOffset, boolean verifyBlocks, LogMemory memory) {
+  Optional<LogSegment> loadSealed(long endOffset, boolean verifyBlocks, LogMemory memory) {
     Optional<TimelineFile.Contents> timelineContents =
         timelineFile
             .read(
@@ -106,10 +110,10 @@ final class SegmentCheckpoint {
     return timelineContents.isPresent()
             && !verifyBlocks
             && blockIndexFile.hasSizeFor(timelineContents.get().summary())
-        ? timelineContents.map(contents -> sealed(contents, memory))
+        ? timelineContents.map(contents -> loadSealed(contents, memory))
         : readBlocks()
             .filter(contents -> coversWholeFile(contents.index(), endOffset))
-            .map(contents -> sealed(contents, timelineContents, memory));
+            .map(contents -> loadSealed(contents, timelineContents, memory));
   }
 
   /**
@@ -127,23 +131,24 @@ final class SegmentCheckpoint {
         && logBytes > 0;
   }
 
-  private LogSegment sealed(TimelineFile.Contents contents, LogMemory memory) {
+  private LogSegment loadSealed(TimelineFile.Contents contents, LogMemory memory) {
     IndexFiles files = IndexFiles.of(log, contents.summary(), blockIndexFile, memory);
     return LogSegment.sealed(directory, log, files, contents.timeline());
   }
 
   /**
    * Loads a sealed segment from its block index. The timeline file may be missing, because earlier
-   * releases did not write it and because a crash can occur between the writes of the two index files.
+   * releases did not write it and because a crash can occur between the writes of the two index
+   * files.
    */
-  private LogSegment sealed(
+  private LogSegment loadSealed(
       BlockIndexFile.Contents contents,
       Optional<TimelineFile.Contents> timelineContents,
       LogMemory memory) {
     BlocksSummary blocks = summaryOf(contents);
     return timelineContents
         .filter(timeline -> timeline.summary().blocks().equals(blocks))
-        .map(timeline -> sealed(timeline, memory))
+        .map(timeline -> loadSealed(timeline, memory))
         .orElseGet(
             () ->
                 LogSegment.sealed(
@@ -179,7 +184,7 @@ final class SegmentCheckpoint {
     if (blocks.equals(verifiedBlocks)) {
       return true;
     }
-    int position = blocks.lastPosition();
+    int position = blocks.lastBlockPosition();
     if (position < 0 || position + BatchFormat.RECORDS > index.sizeBytes()) {
       return false;
     }
@@ -188,16 +193,16 @@ final class SegmentCheckpoint {
     RecordBatch batch = new RecordBatch().wrap(header, 0);
     boolean matchesLogFile =
         batch.magic() == BatchFormat.MAGIC_V2
-            && batch.baseOffset() == baseOffset + blocks.lastRelativeBase()
-            && batch.lastOffset() == baseOffset + blocks.lastRelativeEnd();
+            && batch.baseOffset() == baseOffset + blocks.lastBlockRelativeBaseOffset()
+            && batch.lastOffset() == baseOffset + blocks.lastBlockFirstBatchLastOffset();
     verifiedBlocks = matchesLogFile ? blocks : verifiedBlocks;
     return matchesLogFile;
   }
 
   /** Returns the state for a scan from the start of the segment. */
-  Resumed fromStart() {
+  ScanResumeState stateAtSegmentStart() {
     int interval = blockIndexFile.key().indexIntervalBytes();
-    return new Resumed(new SegmentIndexBuilder(baseOffset, interval), Checkpoint.NONE);
+    return new ScanResumeState(new SegmentIndexBuilder(baseOffset, interval), Checkpoint.NONE);
   }
 
   /**
@@ -205,20 +210,21 @@ final class SegmentCheckpoint {
    *
    * @param warnings receives warnings for the operator
    */
-  Resumed resume(List<String> warnings) {
+  ScanResumeState resume(List<String> warnings) {
     Optional<BlockIndexFile.Contents> blockContents = readBlocks();
     if (blockContents.isEmpty() && Files.exists(blockIndexFile.path())) {
       warnings.add("rescanning the log because its index is invalid: " + blockIndexFile.path());
     }
-    return blockContents.flatMap(this::resumeAfter).orElseGet(this::fromStart);
+    return blockContents.flatMap(this::resumeAfter).orElseGet(this::stateAtSegmentStart);
   }
 
   /**
-   * Returns the state for a scan that starts where the block index ends. The timeline file is written after the block index, so it may be missing or cover fewer records. This method reads the records that the timeline lacks from the log. Returns empty if
-   * those records do not match the block index. The caller must then scan the whole segment and
-   * report any corruption.
+   * Returns the state for a scan that starts where the block index ends. The timeline file is
+   * written after the block index, so it may be missing or cover fewer records. This method reads
+   * the records that the timeline lacks from the log. Returns empty if those records do not match
+   * the block index. The caller must then scan the whole segment and report any corruption.
    */
-  private Optional<Resumed> resumeAfter(BlockIndexFile.Contents blockContents) {
+  private Optional<ScanResumeState> resumeAfter(BlockIndexFile.Contents blockContents) {
     SegmentIndex index = blockContents.index();
     Optional<TimelineFile.Contents> timelineContents =
         timelineFile.read(this::coversLogStart).filter(contents -> isPrefixOf(contents, index));
@@ -227,7 +233,7 @@ final class SegmentCheckpoint {
     Optional<TimelineFile.Contents> completeContents =
         timelineContents.filter(contents -> contents.timeline().orElseThrow().isComplete());
     SegmentIndexBuilder timelineBuilder =
-        completeContents.map(this::builderFrom).orElseGet(() -> fromStart().builder());
+        completeContents.map(this::builderFrom).orElseGet(() -> stateAtSegmentStart().builder());
     SegmentScanner.Result result =
         new SegmentScanner(
                 log,
@@ -244,17 +250,18 @@ final class SegmentCheckpoint {
     Optional<SegmentTimeline> completeTimeline =
         result.timeline().filter(timeline -> result.index().hasSameSummary(index));
     if (timelineContents.isPresent() && completeContents.isEmpty()) {
-      completeTimeline.ifPresent(timeline -> storeUpgrade(blockContents, timeline));
+      completeTimeline.ifPresent(timeline -> writeUpgradedTimeline(blockContents, timeline));
     }
     return completeTimeline
         .map(
             timeline ->
                 SegmentIndexBuilder.resume(
                     index, Optional.of(timeline), blockIndexFile.key().indexIntervalBytes()))
-        .map(builder -> new Resumed(builder, checkpoint));
+        .map(builder -> new ScanResumeState(builder, checkpoint));
   }
 
-  private void storeUpgrade(BlockIndexFile.Contents blockContents, SegmentTimeline timeline) {
+  private void writeUpgradedTimeline(
+      BlockIndexFile.Contents blockContents, SegmentTimeline timeline) {
     try {
       timelineFile.upgrade(blockContents.index(), summaryOf(blockContents), timeline);
     } catch (IOException e) {

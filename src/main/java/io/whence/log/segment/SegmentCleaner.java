@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Rewrites groups of consecutive segments during compaction. As in Kafka's log cleaner, the retained records of a group are written to a new segment, which is then swapped in for the group. Every retained record is present in the log directory at all times, even after a crash. Not thread-safe; only one compaction may run at a time.
+ * Rewrites groups of consecutive segments during compaction. As in Kafka's log cleaner, the
+ * retained records of a group are written to a new segment, which is then swapped in for the group.
+ * Every retained record is present in the log directory at all times, even after a crash. Not
+ * thread-safe; only one compaction may run at a time.
  */
 public final class SegmentCleaner {
   private final LogContext context;
@@ -32,7 +35,8 @@ public final class SegmentCleaner {
   }
 
   /**
-   * Rewrites segments that have removable records or can be merged. Skips segments that are deleted concurrently because the log start offset advances.
+   * Rewrites segments that have removable records or can be merged. Skips segments that are deleted
+   * concurrently because the log start offset advances.
    *
    * @param sealed consecutive segments, oldest first
    * @param config limits the size of the rewritten segments
@@ -42,7 +46,7 @@ public final class SegmentCleaner {
   public static long compact(
       List<LogSegment> sealed,
       LogConfig config,
-      RecordKeeper filter,
+      RecordRetentionFilter filter,
       Cancellation cancellation,
       Predicate<LogSegment> isInLog,
       Rewriter rewriter)
@@ -50,7 +54,7 @@ public final class SegmentCleaner {
     long removed = 0;
     CompactionGroup group = new CompactionGroup(config);
     for (LogSegment segment : sealed) {
-      Optional<SegmentSurvey> plan = survey(segment, filter, cancellation, isInLog);
+      Optional<SegmentCleaningPlan> plan = planCleaning(segment, filter, cancellation, isInLog);
       if (plan.isEmpty()) {
         group = new CompactionGroup(config); // Earlier segments were deleted too.
       } else if (!group.tryAdd(plan.get())) {
@@ -62,17 +66,19 @@ public final class SegmentCleaner {
     return removed + rewrite(group, rewriter);
   }
 
-  /** Finds the removable records of a segment. Returns empty if the segment is no longer in the log. */
-  private static Optional<SegmentSurvey> survey(
+  /**
+   * Finds the removable records of a segment. Returns empty if the segment is no longer in the log.
+   */
+  private static Optional<SegmentCleaningPlan> planCleaning(
       LogSegment segment,
-      RecordKeeper filter,
+      RecordRetentionFilter filter,
       Cancellation cancellation,
       Predicate<LogSegment> isInLog) {
     if (!isInLog.test(segment)) {
       return Optional.empty();
     }
     try {
-      return Optional.of(SegmentSurvey.of(segment, filter, cancellation));
+      return Optional.of(SegmentCleaningPlan.of(segment, filter, cancellation));
     } catch (WhenceException e) {
       if (e.reason() != ErrorReason.STORAGE_ERROR || isInLog.test(segment)) {
         throw e;
@@ -95,7 +101,7 @@ public final class SegmentCleaner {
   }
 
   /** Records that all log files were deleted, including those of an unfinished swap. */
-  public void filesDeleted() {
+  public void onAllFilesDeleted() {
     hasUnfinishedSwap = false;
   }
 
@@ -144,15 +150,15 @@ public final class SegmentCleaner {
       throw e;
     }
     install.run();
-    if (finish(group.segments(), cleaned) && context.seal(replacement)) {
-      segments.invalidateTable();
+    if (deleteReplacedSegments(group.segments(), cleaned) && context.seal(replacement)) {
+      segments.invalidateSealedTable();
       onIndexed.run();
     }
     return true;
   }
 
   /** Deletes the replaced segments. The log stays correct if this fails and returns false. */
-  private boolean finish(List<LogSegment> replaced, CleanedSegment cleaned) {
+  private boolean deleteReplacedSegments(List<LogSegment> replaced, CleanedSegment cleaned) {
     try {
       // Delete the oldest segment first. Recovery can then assume that the whole group is intact if
       // that segment still exists.

@@ -16,17 +16,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A compacted {@code .swap} segment whose installation was interrupted by a crash. Some or all of the original segments and their index files may still exist. Not thread-safe.
+ * A compacted {@code .swap} segment whose installation was interrupted by a crash. Some or all of
+ * the original segments and their index files may still exist. Not thread-safe.
  */
 final class UnfinishedSwap {
   private final Path directory;
   private final long baseOffset;
-  private final Path swap;
+  private final Path swapFile;
 
-  UnfinishedSwap(Path directory, long baseOffset, Path swap) {
+  UnfinishedSwap(Path directory, long baseOffset, Path swapFile) {
     this.directory = directory;
     this.baseOffset = baseOffset;
-    this.swap = swap;
+    this.swapFile = swapFile;
   }
 
   /**
@@ -41,9 +42,9 @@ final class UnfinishedSwap {
     if (!intact && logs.containsKey(baseOffset)) {
       // The original segments are deleted oldest first. The oldest one still exists, so all of them
       // do, and the corrupt swap file can be discarded.
-      Files.delete(swap);
+      Files.delete(swapFile);
       AtomicFile.forceDirectory(directory);
-      return Optional.of("deleted a corrupt swap file and kept the original segments: " + swap);
+      return Optional.of("deleted a corrupt swap file and kept the original segments: " + swapFile);
     }
     long endOffset = scanned.index().nextOffset();
     for (long old : List.copyOf(logs.subMap(baseOffset, endOffset).keySet())) {
@@ -53,14 +54,14 @@ final class UnfinishedSwap {
     LogSegment.deleteIndexes(directory, baseOffset);
     AtomicFile.forceDirectory(directory);
     Path log = SegmentNames.path(directory, baseOffset, SegmentNames.LOG);
-    Files.move(swap, log, StandardCopyOption.ATOMIC_MOVE);
+    Files.move(swapFile, log, StandardCopyOption.ATOMIC_MOVE);
     AtomicFile.forceDirectory(directory);
     logs.put(baseOffset, log);
     return Optional.empty();
   }
 
   private SegmentScanner.Result scan() throws IOException {
-    SegmentFile file = new SegmentFile(swap, false);
+    SegmentFile file = new SegmentFile(swapFile, false);
     try {
       SegmentIndexBuilder builder = new SegmentIndexBuilder(baseOffset, Integer.MAX_VALUE);
       return new SegmentScanner(

@@ -28,7 +28,8 @@ public final class AccessControl {
   private final LongSupplier nanoClock;
 
   /**
-   * Creates an instance. {@code policy} supplies the authenticator for the current access policy. It is null if the server has no access policy.
+   * Creates an instance. {@code policy} supplies the authenticator for the current access policy.
+   * It is null if the server has no access policy.
    */
   public AccessControl(
       @Nullable Supplier<Authenticator> policy,
@@ -50,7 +51,7 @@ public final class AccessControl {
    * returned {@link CallAccess} then checks each resource that the call uses.
    */
   public CompletableFuture<CallAccess> authorize(AccessRequest request) {
-    return authenticate(request).thenApply(access -> admit(request, access));
+    return authenticate(request).thenApply(access -> requireAnyPermission(request, access));
   }
 
   /** Authenticates the caller without requiring a permission. */
@@ -70,7 +71,7 @@ public final class AccessControl {
     Authenticator authenticator = policy.get();
     return authenticator
         .authenticate(request.credentials())
-        .exceptionallyCompose(failure -> unauthenticated(request, failure))
+        .exceptionallyCompose(failure -> auditAuthenticationFailure(request, failure))
         .thenApply(
             principal ->
                 new CallAccess(
@@ -81,7 +82,9 @@ public final class AccessControl {
   }
 
   /**
-   * Authenticates a call from a peer (another node of the Whence cluster), even if the server has no access policy. A failure is audited, and the error does not reveal whether the source exists.
+   * Authenticates a call from a peer (another node of the Whence cluster), even if the server has
+   * no access policy. A failure is audited, and the error does not reveal whether the source
+   * exists.
    */
   public PeerIdentity authenticatePeer(
       AccessRequest request, SourceCatalog catalog, String source, String token) {
@@ -111,7 +114,8 @@ public final class AccessControl {
     return new AccessControl(null, readOnly, AuditLog.NONE, nanoClock);
   }
 
-  private CompletableFuture<Principal> unauthenticated(AccessRequest request, Throwable failure) {
+  private CompletableFuture<Principal> auditAuthenticationFailure(
+      AccessRequest request, Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     return CompletableFuture.failedFuture(
         cause instanceof WhenceException whenceError
@@ -120,7 +124,7 @@ public final class AccessControl {
             : failure);
   }
 
-  private CallAccess admit(AccessRequest request, CallAccess access) {
+  private CallAccess requireAnyPermission(AccessRequest request, CallAccess access) {
     checkReadOnly(request, access);
     if (access.allowsAny(request.permission())) {
       return access;

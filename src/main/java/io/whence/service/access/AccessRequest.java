@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 /**
  * The details of an RPC call that are needed to authenticate and authorize it.
  *
- * @param address supplies the remote address as text; it is computed lazily because only audit events need it
+ * @param address supplies the remote address as text; it is computed lazily because only audit
+ *     events need it
  * @param requestId the {@code x-request-id} header, or empty
  */
 public record AccessRequest(
@@ -17,7 +18,10 @@ public record AccessRequest(
     Credentials credentials,
     Supplier<String> address,
     String requestId) {
-  /** The kind of call. A read-only server rejects mutations, and a stream is reauthorized periodically while it is open. */
+  /**
+   * The kind of call. A read-only server rejects mutations, and a stream is reauthorized
+   * periodically while it is open.
+   */
   public enum Kind {
     QUERY,
     MUTATION,

@@ -15,8 +15,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Writes each audit event as one line of JSON. Any client can cause access denials, so denial events are rate-limited per principal and written asynchronously. All other events are written synchronously
- * and are never dropped. Thread-safe.
+ * Writes each audit event as one line of JSON. Any client can cause access denials, so denial
+ * events are rate-limited per principal and written asynchronously. All other events are written
+ * synchronously and are never dropped. Thread-safe.
  */
 public final class AuditLog {
   /** Discards all events. */
@@ -30,9 +31,12 @@ public final class AuditLog {
   private final Executor denialWriter;
   private final Cache<String, RateLimit> rateLimits =
       CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
-  private final AtomicLong suppressed = new AtomicLong();
+  private final AtomicLong suppressedDenials = new AtomicLong();
 
-  /** Creates an audit log. Denial events are submitted from event loop threads, so {@code denialWriter} must reject a task rather than block when its queue is full. */
+  /**
+   * Creates an audit log. Denial events are submitted from event loop threads, so {@code
+   * denialWriter} must reject a task rather than block when its queue is full.
+   */
   public AuditLog(Consumer<String> sink, Executor denialWriter, LongSupplier nanoClock) {
     this.sink = sink;
     this.denialWriter = denialWriter;
@@ -50,14 +54,14 @@ public final class AuditLog {
             .asMap()
             .computeIfAbsent(principal, key -> new RateLimit(DENIALS_PER_SECOND, now));
     if (rateLimit.tryAcquire(now) > 0) {
-      suppressed.incrementAndGet();
+      suppressedDenials.incrementAndGet();
       return;
     }
     Event event = denial.get();
     try {
       denialWriter.execute(event::write);
     } catch (RejectedExecutionException e) {
-      suppressed.incrementAndGet();
+      suppressedDenials.incrementAndGet();
     }
   }
 
@@ -77,7 +81,7 @@ public final class AuditLog {
     }
 
     public void write() {
-      long count = suppressed.getAndSet(0);
+      long count = suppressedDenials.getAndSet(0);
       if (count > 0) {
         fields.put("suppressed_denials", count);
       }

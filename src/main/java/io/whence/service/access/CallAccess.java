@@ -25,11 +25,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and audits the permissions of one call. A check uses only the name of a resource, so a denial does not reveal whether the resource exists. Thread-safe.
+ * Checks and audits the permissions of one call. A check uses only the name of a resource, so a
+ * denial does not reveal whether the resource exists. Thread-safe.
  */
 public final class CallAccess {
   /** The maximum length of client-supplied text in errors and audit events. */
-  private static final int MAX_TEXT = 255;
+  private static final int MAX_TEXT_LENGTH = 255;
 
   private record Check(Permission permission, Resource resource) {}
 
@@ -47,7 +48,10 @@ public final class CallAccess {
   /** The groups read by this call that have offsets for topics that the caller may not see. */
   private final Set<Resource> partlyHiddenGroups;
 
-  /** Creates an instance. {@code principal} and {@code entitlements} (the principal's permissions and rate limit) are null if the server has no access policy. */
+  /**
+   * Creates an instance. {@code principal} and {@code entitlements} (the principal's permissions
+   * and rate limit) are null if the server has no access policy.
+   */
   CallAccess(
       AccessRequest request,
       @Nullable Principal principal,
@@ -108,7 +112,7 @@ public final class CallAccess {
   }
 
   /** Requires the operation's permission on a group and on topics of the same source. */
-  public void requireOffsets(String source, String group, Stream<String> topics) {
+  public void requireGroupAndTopics(String source, String group, Stream<String> topics) {
     if (isRestricted()) {
       require(request.permission(), Resource.group(source, group));
       topics.forEach(topic -> require(request.permission(), Resource.topic(source, topic)));
@@ -117,7 +121,8 @@ public final class CallAccess {
 
   /**
    * Rejects an operation on a whole group if the group has offsets for topics that the caller may
-   * not see. The call must already have read the group's offsets, because hidden topics are detected during that read.
+   * not see. The call must already have read the group's offsets, because hidden topics are
+   * detected during that read.
    */
   public void requireNoHiddenOffsets(String source, String group) {
     if (partlyHiddenGroups.contains(Resource.group(source, group))) {
@@ -126,9 +131,10 @@ public final class CallAccess {
   }
 
   /**
-   * Repeats every check that a running stream has passed so far. The checks use this instance's permissions, which reflect the current policy and credentials.
+   * Repeats every check that a running stream has passed so far. The checks use this instance's
+   * permissions, which reflect the current policy and credentials.
    */
-  public void requireAllOf(CallAccess streamAccess) {
+  public void repeatChecksOf(CallAccess streamAccess) {
     if (!Objects.equals(entitlements, streamAccess.entitlements)) {
       streamAccess.passedChecks.forEach(check -> require(check.permission(), check.resource()));
     }
@@ -259,6 +265,6 @@ public final class CallAccess {
   }
 
   private static String shorten(String text) {
-    return Ascii.truncate(text, MAX_TEXT, "...");
+    return Ascii.truncate(text, MAX_TEXT_LENGTH, "...");
   }
 }

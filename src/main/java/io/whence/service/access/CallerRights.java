@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports which permissions a caller has, so that the web console can disable the controls for actions that would be denied. These queries are not audited, and every actual call is still authorized separately.
- * Thread-safe.
+ * Reports which permissions a caller has, so that the web console can disable the controls for
+ * actions that would be denied. These queries are not audited, and every actual call is still
+ * authorized separately. Thread-safe.
  */
 public final class CallerRights {
   private final CallAccess access;

@@ -19,7 +19,8 @@ import java.util.concurrent.CompletionStage;
  */
 record GroupErrors(String source, CallAccess access) {
   /**
-   * Redacts two kinds of error. An error from listing groups can name any group, and a {@code GROUP_ACTIVE} error names the topics that the group's members consume.
+   * Redacts two kinds of error. An error from listing groups can name any group, and a {@code
+   * GROUP_ACTIVE} error names the topics that the group's members consume.
    */
   WhenceException redact(WhenceException failure) {
     String group = failure.metadata().get("group");
@@ -69,7 +70,11 @@ record GroupErrors(String source, CallAccess access) {
       results.add(
           error == null
               ? result
-              : new CommitResult(result.outcome(), result.before(), result.now(), redact(error)));
+              : new CommitResult(
+                  result.outcome(),
+                  result.previousOffset(),
+                  result.currentOffset(),
+                  redact(error)));
     }
     return results;
   }

@@ -15,7 +15,7 @@ import io.whence.commit.FetchedGroups;
 import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
-import io.whence.commit.GroupsRead;
+import io.whence.commit.GroupReadResult;
 import io.whence.commit.Membership;
 import io.whence.commit.OffsetChange;
 import io.whence.commit.SharedState;
@@ -64,8 +64,8 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * No permission check is needed, because only other Whence nodes call this method, and the sending node has already authorized and
-   * audited the commit.
+   * No permission check is needed, because only other Whence nodes call this method, and the
+   * sending node has already authorized and audited the commit.
    */
   @Override
   public CompletionStage<byte[]> serveForwarded(byte[] message, Cancellation cancellation) {
@@ -73,7 +73,8 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * Returns the state that is shared between Whence nodes. No permission check is needed here, because the RPC handlers authorize each entry that they read from it.
+   * Returns the state that is shared between Whence nodes. No permission check is needed here,
+   * because the RPC handlers authorize each entry that they read from it.
    */
   @Override
   public Optional<SharedState> sharedState() {
@@ -127,21 +128,21 @@ final class GroupOffsetsView implements GroupOffsets {
   public Uni<Collection<Group>> fetchAll(String prefix, BrokerWait wait) {
     return offsets
         .fetchAll(prefix, wait)
-        .map(this::visible)
+        .map(this::visibleGroups)
         .onFailure(WhenceException.class)
         .transform(errors::redact);
   }
 
   @Override
   public Collection<Group> groups() {
-    return visible(offsets.groups());
+    return visibleGroups(offsets.groups());
   }
 
   @Override
-  public GroupsRead groups(Predicate<String> groupFilter) {
-    GroupsRead read = offsets.groups(groupFilter.and(this::isGroupVisible));
-    return new GroupsRead(
-        visible(read.groups()), read.failures().stream().map(errors::redact).toList());
+  public GroupReadResult groups(Predicate<String> groupFilter) {
+    GroupReadResult read = offsets.groups(groupFilter.and(this::isGroupVisible));
+    return new GroupReadResult(
+        visibleGroups(read.groups()), read.failures().stream().map(errors::redact).toList());
   }
 
   @Override
@@ -168,7 +169,8 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * Commits the entries that the caller is permitted to commit. Permissions are checked before retries are detected by their request ID, so a retried commit is authorized again.
+   * Commits the entries that the caller is permitted to commit. Permissions are checked before
+   * retries are detected by their request ID, so a retried commit is authorized again.
    */
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
@@ -214,7 +216,9 @@ final class GroupOffsetsView implements GroupOffsets {
     for (CommitEntry entry : request.entries()) {
       WhenceException denial = denied.get(entry.partition());
       results.add(
-          denial == null ? allowedResults.next() : new CommitResult(CommitOutcome.FAILED, -1, -1, denial));
+          denial == null
+              ? allowedResults.next()
+              : new CommitResult(CommitOutcome.FAILED, -1, -1, denial));
     }
     return results;
   }
@@ -222,7 +226,7 @@ final class GroupOffsetsView implements GroupOffsets {
   @Override
   public CompletionStage<List<DeletedOffset>> deleteOffsets(
       String group, List<TopicPartition> partitions, Cancellation cancellation) {
-    access.requireOffsets(source, group, partitions.stream().map(TopicPartition::topic));
+    access.requireGroupAndTopics(source, group, partitions.stream().map(TopicPartition::topic));
     return audit.deleteOffsets(
         group, partitions, errors.redact(offsets.deleteOffsets(group, partitions, cancellation)));
   }
@@ -233,7 +237,7 @@ final class GroupOffsetsView implements GroupOffsets {
    */
   @Override
   public CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation) {
-    access.requireOffsets(source, group, Stream.empty());
+    access.requireGroupAndTopics(source, group, Stream.empty());
     return fetch(List.of(group), brokerWait)
         .map(fetched -> fetched.group(group).orElseGet(() -> Group.empty(group)))
         .onFailure(this::mayDeleteAfterFailedRead)
@@ -242,14 +246,16 @@ final class GroupOffsetsView implements GroupOffsets {
         .thenCompose(
             before -> {
               access.requireNoHiddenOffsets(source, group);
-              access.requireOffsets(source, group, before.topics().stream());
+              access.requireGroupAndTopics(source, group, before.topics().stream());
               return audit.deleteGroup(
                   before, errors.redact(offsets.deleteGroup(group, cancellation)));
             });
   }
 
   /**
-   * Returns whether to attempt the deletion although reading the group failed. Without an access policy, the read is needed only for the audit event. A non-retriable read error can then be ignored, because the deletion reports its own error if it fails too.
+   * Returns whether to attempt the deletion although reading the group failed. Without an access
+   * policy, the read is needed only for the audit event. A non-retriable read error can then be
+   * ignored, because the deletion reports its own error if it fails too.
    */
   private boolean mayDeleteAfterFailedRead(Throwable failure) {
     return !access.isRestricted()
@@ -264,7 +270,7 @@ final class GroupOffsetsView implements GroupOffsets {
     };
   }
 
-  private Collection<Group> visible(Collection<Group> groups) {
+  private Collection<Group> visibleGroups(Collection<Group> groups) {
     return groups.stream()
         .filter(group -> isGroupVisible(group.name()))
         .flatMap(group -> withoutHiddenTopics(group).stream())

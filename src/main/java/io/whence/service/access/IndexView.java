@@ -60,10 +60,11 @@ record IndexView(String source, OnDemandIndex index, CallAccess access) implemen
   }
 
   /**
-   * Returns an empty list, because notices are internal messages with which Whence nodes inform each other about queried topics. They can name topics that the caller may not see.
+   * Returns an empty list, because notices are internal messages with which Whence nodes inform
+   * each other about queried topics. They can name topics that the caller may not see.
    */
   @Override
-  public List<Notice> takeNotices() {
+  public List<Notice> drainNotices() {
     return List.of();
   }
 

@@ -23,8 +23,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes audit events for offset resets, rewinds (commits that move an offset backward), deletions, and commits that skip the check that the offset is within the log. An event is written when the change completes, which is before the response is sent. It is
- * written even if the call was cancelled. Thread-safe.
+ * Writes audit events for offset resets, rewinds (commits that move an offset backward), deletions,
+ * and commits that skip the check that the offset is within the log. An event is written when the
+ * change completes, which is before the response is sent. It is written even if the call was
+ * cancelled. Thread-safe.
  */
 record OffsetAudit(String source, CallAccess access) {
   CommitReply commit(CommitRequest request, CommitReply reply) {
@@ -68,10 +70,10 @@ record OffsetAudit(String source, CallAccess access) {
       if (result.outcome() == CommitOutcome.COMMITTED
           && (request.cause() == ChangeCause.RESET
               || entry.allowOutOfRange()
-              || result.now() < result.before())) {
-        rewound |= result.now() < result.before();
+              || result.currentOffset() < result.previousOffset())) {
+        rewound |= result.currentOffset() < result.previousOffset();
         result.offsetBefore().ifPresent(offset -> before.put(entry.partition(), offset));
-        after.put(entry.partition(), result.now());
+        after.put(entry.partition(), result.currentOffset());
       } else if (result.failure().filter(WhenceException::isOutcomeUnknown).isPresent()) {
         entriesWithUnknownOutcome.add(entry);
       }
@@ -91,7 +93,9 @@ record OffsetAudit(String source, CallAccess access) {
   }
 
   /**
-   * Audits a commit that may or may not have been applied. The offsets that the client expected are logged as {@code before}, because a conditional commit succeeds only if they match the committed offsets.
+   * Audits a commit that may or may not have been applied. The offsets that the client expected are
+   * logged as {@code before}, because a conditional commit succeeds only if they match the
+   * committed offsets.
    */
   private void auditUnknownOutcome(CommitRequest request, List<CommitEntry> entries) {
     Map<TopicPartition, Long> before = new LinkedHashMap<>();

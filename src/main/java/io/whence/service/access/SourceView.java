@@ -106,7 +106,9 @@ final class SourceView implements LogSource {
     return source.writer().map(writer -> new WriterView(source, writer, access));
   }
 
-  /** No permission check is needed, because the write that caused the change was already authorized. */
+  /**
+   * No permission check is needed, because the write that caused the change was already authorized.
+   */
   @Override
   public void awaitChange(TopicChange change, Duration timeout) {
     source.awaitChange(change, timeout);
@@ -125,7 +127,10 @@ final class SourceView implements LogSource {
     return source.topic(topic);
   }
 
-  /** Checks the metadata of the given topics. Topics that the caller may not see are skipped, because any later attempt to read them is denied. */
+  /**
+   * Checks the metadata of the given topics. Topics that the caller may not see are skipped,
+   * because any later attempt to read them is denied.
+   */
   @Override
   public Uni<Map<String, WhenceException>> checkTopics(
       Collection<String> topics, MetadataCheck check, BrokerWait wait) {
@@ -208,8 +213,8 @@ final class SourceView implements LogSource {
   }
 
   /**
-   * No permission check is needed, because every broker request requires a topic ID, which callers obtain from {@link
-   * #topic} after its permission check.
+   * No permission check is needed, because every broker request requires a topic ID, which callers
+   * obtain from {@link #topic} after its permission check.
    */
   @Override
   public Optional<Brokers> brokers() {
@@ -217,10 +222,10 @@ final class SourceView implements LogSource {
   }
 
   @Override
-  public PartitionLogs logsOrBounds(
+  public PartitionLogs logsForDescribe(
       String topic, List<Integer> partitions, Cancellation cancellation) {
     require(topic);
-    return source.logsOrBounds(topic, partitions, cancellation);
+    return source.logsForDescribe(topic, partitions, cancellation);
   }
 
   @Override
@@ -291,8 +296,8 @@ final class SourceView implements LogSource {
   }
 
   /**
-   * Requires the {@code lookup} permission on a topic. An operation that returns records requires {@code
-   * read-records} instead, because a log snapshot gives direct access to the records.
+   * Requires the {@code lookup} permission on a topic. An operation that returns records requires
+   * {@code read-records} instead, because a log snapshot gives direct access to the records.
    */
   private void require(String topic) {
     if (access.permission() == Permission.READ_RECORDS) {

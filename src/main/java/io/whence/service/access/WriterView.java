@@ -24,7 +24,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a {@link SourceWriter} to authorize each write. It also audits topic creations, topic deletions and log trims that succeeded or whose outcome is unknown. Thread-safe. */
+/**
+ * Wraps a {@link SourceWriter} to authorize each write. It also audits topic creations, topic
+ * deletions and log trims that succeeded or whose outcome is unknown. Thread-safe.
+ */
 final class WriterView implements SourceWriter {
   private final LogSource source;
   private final SourceWriter writer;
@@ -56,7 +59,7 @@ final class WriterView implements SourceWriter {
     try {
       return change.get();
     } catch (WhenceException e) {
-      auditIfUnknown(event, topic, Map.of(), e);
+      auditIfOutcomeUnknown(event, topic, Map.of(), e);
       throw e;
     }
   }
@@ -94,13 +97,13 @@ final class WriterView implements SourceWriter {
       WhenceException denial = denials.get(trim);
       results.add(
           denial == null
-              ? audited(trim, writerResults.next(), logStarts)
+              ? auditTrim(trim, writerResults.next(), logStarts)
               : CompletableFuture.failedFuture(denial));
     }
     return results;
   }
 
-  private CompletableFuture<Long> audited(
+  private CompletableFuture<Long> auditTrim(
       Trim trim,
       CompletableFuture<Long> result,
       Map<TopicPartition, Map<TopicPartition, Long>> logStarts) {
@@ -110,13 +113,13 @@ final class WriterView implements SourceWriter {
       audit("trim", partition.topic(), logStarts.getOrDefault(partition, Map.of()), after);
       logStarts.put(partition, after);
     } catch (CompletionException e) {
-      auditIfUnknown(
+      auditIfOutcomeUnknown(
           "trim", partition.topic(), Map.of(partition, trim.beforeOffset()), e.getCause());
     }
     return result;
   }
 
-  private void auditIfUnknown(
+  private void auditIfOutcomeUnknown(
       String event, String topic, Map<?, ?> after, @Nullable Throwable failure) {
     if (failure instanceof WhenceException whenceError && whenceError.isOutcomeUnknown()) {
       access

@@ -4,8 +4,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits the number of in-flight calls per server, per worker pool and per connection. Neither the lookup pool nor the
- * write pool may use the whole server limit, so that one cannot starve the other. Thread-safe.
+ * Limits the number of in-flight calls per server, per worker pool and per connection. Neither the
+ * lookup pool nor the write pool may use the whole server limit, so that one cannot starve the
+ * other. Thread-safe.
  */
 final class CallAdmission {
 
@@ -18,8 +19,8 @@ final class CallAdmission {
   }
 
   /**
-   * Counts a call as in flight. Returns the reason to reject the call if it exceeds a limit. The caller must call {@link #leave}
-   * even after a rejection.
+   * Counts a call as in flight. Returns the reason to reject the call if it exceeds a limit. The
+   * caller must call {@link #leave} even after a rejection.
    */
   Optional<String> enter(WorkerPool pool, Connection connection) {
     int connectionCalls = connection.callsInFlight().incrementAndGet();

@@ -56,8 +56,8 @@ public final class CallErrors {
   }
 
   /**
-   * Converts the failure of one partition, query or request entry to its protobuf message. The error text is truncated, because a response
-   * can contain many such errors.
+   * Converts the failure of one partition, query or request entry to its protobuf message. The
+   * error text is truncated, because a response can contain many such errors.
    */
   public static PartitionError partitionError(WhenceException failure) {
     PartitionError.Builder error =

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * open. Thread-safe; never blocks.
  */
 final class CallGate {
-  private static final Duration RECHECK = Duration.ofSeconds(1);
+  private static final Duration REAUTHORIZATION_INTERVAL = Duration.ofSeconds(1);
 
   private final AccessControl control;
   private final CallThreads threads;
@@ -33,7 +33,10 @@ final class CallGate {
     this.listener = listener;
   }
 
-  /** Authorizes a request and counts it against the principal's rate limit. Then runs {@code work} on the calling event loop. */
+  /**
+   * Authorizes a request and counts it against the principal's rate limit. Then runs {@code work}
+   * on the calling event loop.
+   */
   <R> Uni<R> call(
       AccessRequest request, RequestContext context, Function<CallAccess, Uni<R>> work) {
     CompletableFuture<CallAccess> decision = control.authorize(request);
@@ -61,17 +64,17 @@ final class CallGate {
   }
 
   /**
-   * Adds periodic access checks to a stream. Unlike Mutiny's merge operator, this method does not prefetch items, so the
-   * client's flow control still applies.
+   * Adds periodic access checks to a stream. Unlike Mutiny's merge operator, this method does not
+   * prefetch items, so the client's flow control still applies.
    */
   private <R> Multi<R> withAccessChecks(AccessRequest request, CallAccess access, Multi<R> events) {
     return new AbstractMulti<>() {
       @Override
       public void subscribe(MultiSubscriber<? super R> subscriber) {
-        Interruptible<R> stream = new Interruptible<>(subscriber);
-        Lease periodicCheck =
-            new Lease(
-                request, currentAccess -> currentAccess.requireAllOf(access), stream::interrupt);
+        InterruptibleStream<R> stream = new InterruptibleStream<>(subscriber);
+        PeriodicAccessCheck periodicCheck =
+            new PeriodicAccessCheck(
+                request, currentAccess -> currentAccess.repeatChecksOf(access), stream::interrupt);
         events.onTermination().invoke(periodicCheck::close).subscribe().withSubscriber(stream);
         periodicCheck.schedule();
       }
@@ -85,8 +88,8 @@ final class CallGate {
       return () -> {};
     }
     AtomicBoolean started = new AtomicBoolean();
-    Lease periodicCheck =
-        new Lease(
+    PeriodicAccessCheck periodicCheck =
+        new PeriodicAccessCheck(
             request,
             currentAccess -> {
               if (!started.getAndSet(true)) {
@@ -94,7 +97,7 @@ final class CallGate {
               }
             },
             onDenied);
-    periodicCheck.renew();
+    periodicCheck.reauthorize();
     return periodicCheck::close;
   }
 
@@ -111,26 +114,27 @@ final class CallGate {
    * Periodically authorizes a stream on its event loop, until authorization fails or {@link #close}
    * is called.
    */
-  private final class Lease {
+  private final class PeriodicAccessCheck {
     private final EventLoop loop = threads.currentLoop().get();
     private final AccessRequest request;
-    private final Consumer<CallAccess> onRenewed;
+    private final Consumer<CallAccess> onAuthorized;
     private final Consumer<Throwable> onDenied;
     private volatile boolean closed;
     private volatile Runnable cancelTimer = () -> {};
 
-    Lease(AccessRequest request, Consumer<CallAccess> onAuthorized, Consumer<Throwable> onDenied) {
+    PeriodicAccessCheck(
+        AccessRequest request, Consumer<CallAccess> onAuthorized, Consumer<Throwable> onDenied) {
       this.request = request;
-      this.onRenewed = onAuthorized;
+      this.onAuthorized = onAuthorized;
       this.onDenied = onDenied;
     }
 
-    void renew() {
+    void reauthorize() {
       if (!closed) {
         Uni.createFrom()
             .completionStage(control.authorize(request))
             .emitOn(loop::runOrExecute)
-            .invoke(onRenewed)
+            .invoke(onAuthorized)
             .subscribe()
             .with(access -> schedule(), onDenied);
       }
@@ -138,7 +142,7 @@ final class CallGate {
 
     void schedule() {
       if (!closed) {
-        cancelTimer = loop.schedule(this::renew, RECHECK);
+        cancelTimer = loop.schedule(this::reauthorize, REAUTHORIZATION_INTERVAL);
       }
     }
 
@@ -149,8 +153,8 @@ final class CallGate {
   }
 
   /** Forwards a stream's events, and lets another thread terminate the stream with an error. */
-  private static final class Interruptible<R> extends MultiOperatorProcessor<R, R> {
-    Interruptible(MultiSubscriber<? super R> subscriber) {
+  private static final class InterruptibleStream<R> extends MultiOperatorProcessor<R, R> {
+    InterruptibleStream(MultiSubscriber<? super R> subscriber) {
       super(new SerializedSubscriber<>(subscriber));
     }
 

@@ -5,7 +5,9 @@ public interface CallListener {
   CallListener NOOP = new CallListener() {};
 
   /**
-   * Counts lookup results by the kind of log position that was requested, such as {@code at_or_after} or {@code none}, and by outcome, such as {@code found}. In this method, {@link #onLookups}, {@link #onCommits} and {@link #onAppends}, {@code count} is always positive.
+   * Counts lookup results by the kind of log position that was requested, such as {@code
+   * at_or_after} or {@code none}, and by outcome, such as {@code found}. In this method, {@link
+   * #onLookups}, {@link #onCommits} and {@link #onAppends}, {@code count} is always positive.
    */
   default void onResults(String rpc, String position, String outcome, long count) {}
 
@@ -16,11 +18,14 @@ public interface CallListener {
   default void onPartitions(String rpc, int count) {}
 
   /**
-   * Counts the entries of offset commit requests. {@code result} is a commit outcome, an error reason, or {@code replayed} for a retry of an earlier request.
+   * Counts the entries of offset commit requests. {@code result} is a commit outcome, an error
+   * reason, or {@code replayed} for a retry of an earlier request.
    */
   default void onCommits(String result, int count) {}
 
-  /** Counts the entries of append requests. {@code result} is {@code appended} or an error reason. */
+  /**
+   * Counts the entries of append requests. {@code result} is {@code appended} or an error reason.
+   */
   default void onAppends(String result, int count) {}
 
   /** Called when a call is rejected because the server is overloaded. */
@@ -33,8 +38,9 @@ public interface CallListener {
   default void onFault(String rpc) {}
 
   /**
-   * Returns a listener that passes on only internal errors. It is used for calls that another Whence node forwarded, because
-   * the node that received the client's request counts their results.
+   * Returns a listener that passes on only internal errors. It is used for calls that another
+   * Whence node forwarded, because the node that received the client's request counts their
+   * results.
    */
   default CallListener faultsOnly() {
     CallListener delegate = this;

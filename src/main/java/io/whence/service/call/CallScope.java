@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  *
  * @param rpc the method name
  * @param serverTimeMs the server's clock when the request arrived, in epoch milliseconds
- * @param currentLoop returns the calling thread's event loop, or any event loop if the thread has none
+ * @param currentLoop returns the calling thread's event loop, or any event loop if the thread has
+ *     none
  */
 public record CallScope(
     String rpc,
@@ -52,7 +53,7 @@ public record CallScope(
       return false;
     }
     context.check();
-    return slice.isOver();
+    return slice.hasElapsed();
   }
 
   /** Returns the sources visible to the caller, including those that are not ready. */
@@ -60,7 +61,10 @@ public record CallScope(
     return access.view(sources.catalog());
   }
 
-  /** Like {@link #catalog()}, but first checks that the caller may access {@code source}, unless the name is empty. */
+  /**
+   * Like {@link #catalog()}, but first checks that the caller may access {@code source}, unless the
+   * name is empty.
+   */
   public SourceCatalog catalog(String source) {
     if (!source.isEmpty()) {
       access.require(Permission.LOOKUP, Resource.source(source));

@@ -25,8 +25,8 @@ public record CallThreads(
   }
 
   /**
-   * Queues a task that continues a call that has already started. The task is rejected only if the queue
-   * is full.
+   * Queues a task that continues a call that has already started. The task is rejected only if the
+   * queue is full.
    */
   void resume(WorkerPool pool, RequestContext context, Runnable task) {
     try {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param address the remote address, or null if unknown
  * @param connection the client's connection, which tracks its quota usage
  * @param requestId the {@code x-request-id} header for the audit log, or empty
- * @param peer the identity of the calling Whence node, or null for an ordinary client; set only by {@link Dispatcher#authenticatePeer}
+ * @param peer the identity of the calling Whence node, or null for an ordinary client; set only by
+ *     {@link Dispatcher#authenticatePeer}
  */
 public record Caller(
     @Nullable SocketAddress address,
@@ -43,11 +44,12 @@ public record Caller(
   }
 
   /**
-   * Returns a copy of this caller that is identified as another Whence node. A connection from another node carries the calls of
-   * many clients, so each call gets its own quotas.
+   * Returns a copy of this caller that is identified as another Whence node. A connection from
+   * another node carries the calls of many clients, so each call gets its own quotas.
    */
   Caller asPeer(PeerIdentity identity) {
-    return new Caller(address, connection.sibling(), trace, credentials, requestId, identity);
+    return new Caller(
+        address, connection.newWithSameServerCounters(), trace, credentials, requestId, identity);
   }
 
   public AccessRequest accessRequest(String rpc, Permission permission, AccessRequest.Kind kind) {

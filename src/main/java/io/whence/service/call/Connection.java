@@ -4,14 +4,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks one client connection's quota usage: the memory for pending requests and for responses that the client has not read yet, the calls in flight, and the open WatchTimestamp streams.
+ * Tracks one client connection's quota usage: the memory for pending requests and for responses
+ * that the client has not read yet, the calls in flight, and the open WatchTimestamp streams.
  * Thread-safe.
  */
 public final class Connection {
 
-  private final AtomicLong serverUnreadBytes;
-  private final AtomicLong serverHeldBytes;
-  private final UnreadResponses unread;
+  private final AtomicLong serverUnreadResponseBytes;
+  private final AtomicLong serverRequestBytes;
+  private final UnreadResponses unreadResponses;
   private final RequestMemoryQuota requestMemory;
   private final AtomicInteger callsInFlight = new AtomicInteger();
   private final AtomicInteger watches = new AtomicInteger();
@@ -24,19 +25,19 @@ public final class Connection {
 
   /** Creates a connection whose memory use is also added to the given server-wide counters. */
   public Connection(AtomicLong serverUnreadResponseBytes, AtomicLong serverRequestBytes) {
-    this.serverUnreadBytes = serverUnreadResponseBytes;
-    this.serverHeldBytes = serverRequestBytes;
-    unread = new UnreadResponses(serverUnreadResponseBytes);
+    this.serverUnreadResponseBytes = serverUnreadResponseBytes;
+    this.serverRequestBytes = serverRequestBytes;
+    unreadResponses = new UnreadResponses(serverUnreadResponseBytes);
     requestMemory = new RequestMemoryQuota(serverRequestBytes);
   }
 
   /** Returns a new connection that shares this connection's server-wide counters. */
-  Connection sibling() {
-    return new Connection(serverUnreadBytes, serverHeldBytes);
+  Connection newWithSameServerCounters() {
+    return new Connection(serverUnreadResponseBytes, serverRequestBytes);
   }
 
-  public UnreadResponses unread() {
-    return unread;
+  public UnreadResponses unreadResponses() {
+    return unreadResponses;
   }
 
   public RequestMemoryQuota requestMemory() {

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of the service layer for every unary call, client stream message and server
- * stream. It checks a request against the in-flight limits, authorizes it, applies the default deadline, runs the operation on
- * the right thread, and turns every failure into a {@link WhenceException}. Its methods never
- * block.
+ * stream. It checks a request against the in-flight limits, authorizes it, applies the default
+ * deadline, runs the operation on the right thread, and turns every failure into a {@link
+ * WhenceException}. Its methods never block.
  *
  * <p>Clients cancel through the {@link RequestContext}. Neither cancellation nor a deadline aborts
  * a write that has started. Thread-safe.
@@ -43,12 +43,14 @@ public final class Dispatcher {
   private static final int MAX_BROKER_WAITS = 256;
 
   private final CallThreads threads;
-  private final SliceScheduler slices;
+  private final SliceScheduler clientScheduler;
 
   /**
-   * Schedules requests from other Whence nodes. If these requests shared a scheduler with client requests, two nodes could deadlock: each node could fill all of its worker slots with client requests that wait for the other node.
+   * Schedules requests from other Whence nodes. If these requests shared a scheduler with client
+   * requests, two nodes could deadlock: each node could fill all of its worker slots with client
+   * requests that wait for the other node.
    */
-  private final SliceScheduler peerSlices;
+  private final SliceScheduler peerScheduler;
 
   private final InstantSource clock;
   private final CallLimits limits;
@@ -59,8 +61,8 @@ public final class Dispatcher {
   private final Peers peers;
   private final CallGate gate;
   private final CallGate peerGate;
-  private final Semaphore lookupWaits = new Semaphore(MAX_BROKER_WAITS);
-  private final Semaphore writeWaits = new Semaphore(MAX_BROKER_WAITS);
+  private final Semaphore lookupBrokerWaitPermits = new Semaphore(MAX_BROKER_WAITS);
+  private final Semaphore writeBrokerWaitPermits = new Semaphore(MAX_BROKER_WAITS);
 
   /** Creates a dispatcher without access control or an audit log. */
   public Dispatcher(
@@ -97,8 +99,8 @@ public final class Dispatcher {
     this.peerGate = new CallGate(access.forPeers(), threads, listener);
     this.gate = new CallGate(access, threads, listener);
     this.threads = threads;
-    this.slices = new SliceScheduler(threads);
-    this.peerSlices = new SliceScheduler(threads);
+    this.clientScheduler = new SliceScheduler(threads);
+    this.peerScheduler = new SliceScheduler(threads);
     this.clock = clock;
     this.limits = limits;
     this.sources = sources;
@@ -125,7 +127,10 @@ public final class Dispatcher {
         .deferred(() -> admit(operation, context.caller()).run(request, context));
   }
 
-  /** Returns a {@code Multi} that starts a server stream when it is subscribed to. Cancelling the subscription ends the stream. */
+  /**
+   * Returns a {@code Multi} that starts a server stream when it is subscribed to. Cancelling the
+   * subscription ends the stream.
+   */
   public <Q, R> Multi<R> stream(
       Operation.Streaming<Q, R> operation, Q request, RequestContext context) {
     String rpc = operation.name();
@@ -143,7 +148,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Counts a request as in flight, and returns a ticket with which to run it. For a client stream, the transport calls this method when each message arrives, and runs the message later.
+   * Counts a request as in flight, and returns a ticket with which to run it. For a client stream,
+   * the transport calls this method when each message arrives, and runs the message later.
    */
   public <Q, R> Ticket<Q, R> admit(Operation<Q, R> operation, Caller caller) {
     return new Ticket<>(operation, caller);
@@ -160,7 +166,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Authorizes a client stream immediately, and then periodically while it is open. Its messages are also authorized individually. Each callback runs at most once, on the calling event loop.
+   * Authorizes a client stream immediately, and then periodically while it is open. Its messages
+   * are also authorized individually. Each callback runs at most once, on the calling event loop.
    *
    * @return an action that stops the checks
    */
@@ -180,7 +187,7 @@ public final class Dispatcher {
   }
 
   /** Counts a response that the transport could not deliver. */
-  public void abandoned(Operation<?, ?> operation) {
+  public void recordUndeliveredResponse(Operation<?, ?> operation) {
     listener.onAbandoned(operation.name());
   }
 
@@ -216,7 +223,7 @@ public final class Dispatcher {
       CallAccess access) {
     CallScope scope = scope(operation.name(), operation.pool(), arrivalMs, context, access);
     if (operation instanceof Operation.Sliced<Q, R> sliced) {
-      return (context.caller().isPeer() ? peerSlices : slices)
+      return (context.caller().isPeer() ? peerScheduler : clientScheduler)
           .run(sliced.handler().apply(request, scope), context);
     }
     return Uni.createFrom()
@@ -230,13 +237,13 @@ public final class Dispatcher {
         new BrokerWait(
             context,
             task -> threads.resume(pool, context, task),
-            pool == WorkerPool.WRITES ? writeWaits : lookupWaits);
+            pool == WorkerPool.WRITES ? writeBrokerWaitPermits : lookupBrokerWaitPermits);
     PeerIdentity peer = context.caller().peer();
     return new CallScope(
         rpc,
         arrivalMs,
         context,
-        peer == null ? sources.get() : sources.get().only(peer.source()),
+        peer == null ? sources.get() : sources.get().restrictedTo(peer.source()),
         wait,
         limits,
         peer == null ? context.caller().trace().decorate(listener) : listener.faultsOnly(),
@@ -266,8 +273,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Moves the rest of the call to a worker thread. If the pool is full, the call continues on the current thread instead, because a
-   * completed write must be acknowledged.
+   * Moves the rest of the call to a worker thread. If the pool is full, the call continues on the
+   * current thread instead, because a completed write must be acknowledged.
    */
   private static Uni<Void> moveToWorker(CallScope scope) {
     return Uni.createFrom()
@@ -310,7 +317,9 @@ public final class Dispatcher {
 
     public Uni<R> run(Q request, RequestContext context) {
       RequestContext contextWithDeadline =
-          context.deadlineNanos().isPresent() ? context : context.within(limits.defaultDeadline());
+          context.deadlineNanos().isPresent()
+              ? context
+              : context.withTimeout(limits.defaultDeadline());
       Uni<R> response =
           rejection != null
               ? Uni.createFrom().failure(rejection)

@@ -8,20 +8,25 @@ import java.util.Queue;
 import java.util.function.Predicate;
 
 /**
- * A task queue that serves client connections in round-robin order, and the tasks of each connection in FIFO order. It skips tasks that have already ended, for example by cancellation. Not thread-safe.
+ * A task queue that serves client connections in round-robin order, and the tasks of each
+ * connection in FIFO order. It skips tasks that have already ended, for example by cancellation.
+ * Not thread-safe.
  */
 final class FairQueue {
   /**
    * The queue of each connection, in the order in which they are served. Connections are compared
    * by identity.
    */
-  private final Map<Connection, Queue<PendingTask>> waiting = new LinkedHashMap<>();
+  private final Map<Connection, Queue<PendingTask>> queuesByConnection = new LinkedHashMap<>();
 
   void add(PendingTask task) {
-    waiting.computeIfAbsent(task.owner(), key -> new ArrayDeque<>()).add(task);
+    queuesByConnection.computeIfAbsent(task.owner(), key -> new ArrayDeque<>()).add(task);
   }
 
-  /** Removes the next task of the first eligible connection, and claims it for the calling thread. That connection then moves to the back of the queue. */
+  /**
+   * Removes the next task of the first eligible connection, and claims it for the calling thread.
+   * That connection then moves to the back of the queue.
+   */
   Optional<PendingTask> take(Predicate<Connection> isEligible) {
     Optional<Connection> connection = first(isEligible);
     while (connection.isPresent()) {
@@ -37,17 +42,17 @@ final class FairQueue {
   }
 
   private Optional<Connection> first(Predicate<Connection> isEligible) {
-    return waiting.keySet().stream().filter(isEligible).findFirst();
+    return queuesByConnection.keySet().stream().filter(isEligible).findFirst();
   }
 
   private PendingTask removeFirst(Connection connection) {
-    Queue<PendingTask> queue = waiting.remove(connection);
+    Queue<PendingTask> queue = queuesByConnection.remove(connection);
     if (queue == null) {
       throw new IllegalStateException("a scheduled connection has no task");
     }
     PendingTask first = queue.remove();
     if (!queue.isEmpty()) {
-      waiting.put(connection, queue);
+      queuesByConnection.put(connection, queue);
     }
     return first;
   }

@@ -5,26 +5,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Schedules the long-running tasks of one event loop. Such a task runs in several short time slices so that it does not block the loop. The tasks run one at a time,
- * round-robin by connection, and the event loop does other work between slices.
+ * Schedules the long-running tasks of one event loop. Such a task runs in several short time slices
+ * so that it does not block the loop. The tasks run one at a time, round-robin by connection, and
+ * the event loop does other work between slices.
  *
  * <p>A task that waits for a broker keeps its buffers, up to a total of {@link #MAX_WAITING_BYTES},
  * and is queued again when the broker responds. A task that needs other I/O moves to a worker
- * thread. Workers run at most {@link #MAX_AT_WORKERS} tasks in total and {@link
- * #MAX_AT_WORKERS_PER_CONNECTION} per connection. Beyond those limits, a task releases its buffers
- * and is queued to restart on a worker.
+ * thread. Workers run at most {@link #MAX_WORKER_TASKS} tasks in total and {@link
+ * #MAX_WORKER_TASKS_PER_CONNECTION} per connection. Beyond those limits, a task releases its
+ * buffers and is queued to restart on a worker.
  *
  * <p>As a result, buffer memory is bounded and in-memory lookups never wait for I/O. A queued task
  * retains only its request, which {@link RequestMemoryQuota} counts, and at most a small partial
  * response. Thread-safe.
  */
 public final class LoopQueue {
-  public static final int MAX_AT_WORKERS = 4;
+  public static final int MAX_WORKER_TASKS = 4;
 
-  static final int MAX_AT_WORKERS_PER_CONNECTION = 2;
+  static final int MAX_WORKER_TASKS_PER_CONNECTION = 2;
 
   /**
-   * The maximum total buffer size of the tasks that are waiting for a broker. It is enough for about 32 lookups of 1,000 partitions. The limit is checked before a task runs, so the last task that starts waiting may exceed it. A single connection may use up to half of the limit.
+   * The maximum total buffer size of the tasks that are waiting for a broker. It is enough for
+   * about 32 lookups of 1,000 partitions. The limit is checked before a task runs, so the last task
+   * that starts waiting may exceed it. A single connection may use up to half of the limit.
    */
   private static final long MAX_WAITING_BYTES = 8 << 20;
 
@@ -68,7 +71,7 @@ public final class LoopQueue {
   }
 
   private void advance(PendingTask pending) {
-    SlicedTask.Step step;
+    SlicedTask.AdvanceStatus step;
     pending.release();
     boolean mayWaitForBroker =
         totalWaitingBytes < MAX_WAITING_BYTES
@@ -76,19 +79,22 @@ public final class LoopQueue {
     try {
       step = pending.task().advance(new TimeSlice(threads.nanoClock(), mayWaitForBroker));
     } catch (RuntimeException | Error e) {
-      leaveLoop(() -> pending.end(e));
+      switchToNextTask(() -> pending.end(e));
       return;
     }
     switch (step) {
-      case DONE -> leaveLoop(() -> pending.end(null));
+      case DONE -> switchToNextTask(() -> pending.end(null));
       case YIELD -> loop.execute(() -> advance(pending));
-      case NEEDS_IO -> leaveLoop(() -> needsIo(pending));
-      case WAITING -> leaveLoop(() -> await(pending));
+      case NEEDS_IO -> switchToNextTask(() -> scheduleOnWorker(pending));
+      case WAITING -> switchToNextTask(() -> await(pending));
     }
   }
 
-  /** Runs {@code action}, which completes, suspends or hands off the current task. Then starts the next task, even if {@code action} throws. */
-  private void leaveLoop(Runnable action) {
+  /**
+   * Runs {@code action}, which completes, suspends or hands off the current task. Then starts the
+   * next task, even if {@code action} throws.
+   */
+  private void switchToNextTask(Runnable action) {
     try {
       action.run();
     } finally {
@@ -104,8 +110,8 @@ public final class LoopQueue {
   private void await(PendingTask pending) {
     Connection connection = pending.owner();
     long bytes = pending.task().bufferBytes();
-    countWaiting(connection, bytes);
-    pending.onRelease(() -> loop.runOrExecute(() -> countWaiting(connection, -bytes)));
+    addWaitingBytes(connection, bytes);
+    pending.onRelease(() -> loop.runOrExecute(() -> addWaitingBytes(connection, -bytes)));
     pending.park(
         loop,
         () -> {
@@ -114,13 +120,13 @@ public final class LoopQueue {
         });
   }
 
-  private void countWaiting(Connection connection, long bytes) {
+  private void addWaitingBytes(Connection connection, long bytes) {
     totalWaitingBytes += bytes;
     waitingBytes.merge(
         connection, bytes, (before, change) -> before + change == 0 ? null : before + change);
   }
 
-  private void needsIo(PendingTask pending) {
+  private void scheduleOnWorker(PendingTask pending) {
     if (hasCapacity(pending.owner())) {
       moveToWorker(pending);
     } else {
@@ -132,8 +138,8 @@ public final class LoopQueue {
   }
 
   private boolean hasCapacity(Connection connection) {
-    return totalWorkerTasks < MAX_AT_WORKERS
-        && workerTasksByConnection.getOrDefault(connection, 0) < MAX_AT_WORKERS_PER_CONNECTION;
+    return totalWorkerTasks < MAX_WORKER_TASKS
+        && workerTasksByConnection.getOrDefault(connection, 0) < MAX_WORKER_TASKS_PER_CONNECTION;
   }
 
   private void moveToWorker(PendingTask pending) {
@@ -143,7 +149,8 @@ public final class LoopQueue {
     Connection connection = pending.owner();
     totalWorkerTasks++;
     workerTasksByConnection.merge(connection, 1, Integer::sum);
-    if (!pending.finishOnWorker(threads, () -> loop.runOrExecute(() -> onWorkerFinished(connection)))) {
+    if (!pending.finishOnWorker(
+        threads, () -> loop.runOrExecute(() -> onWorkerFinished(connection)))) {
       releaseSlot(connection);
     }
   }
@@ -159,6 +166,7 @@ public final class LoopQueue {
 
   private void releaseSlot(Connection connection) {
     totalWorkerTasks--;
-    workerTasksByConnection.computeIfPresent(connection, (key, count) -> count == 1 ? null : count - 1);
+    workerTasksByConnection.computeIfPresent(
+        connection, (key, count) -> count == 1 ? null : count - 1);
   }
 }

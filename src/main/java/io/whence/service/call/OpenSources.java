@@ -9,8 +9,10 @@ import java.util.Map;
 /**
  * The data sources, such as Kafka clusters, that the server has opened. Immutable.
  *
- * @param groupOffsets the consumer group offsets of each source that stores them, keyed by source name
- * @param decoders the record decoder of each source that has a Schema Registry, keyed by source name
+ * @param groupOffsets the consumer group offsets of each source that stores them, keyed by source
+ *     name
+ * @param decoders the record decoder of each source that has a Schema Registry, keyed by source
+ *     name
  */
 public record OpenSources(
     SourceCatalog catalog,
@@ -25,7 +27,7 @@ public record OpenSources(
     this(catalog, groupOffsets, Map.of());
   }
 
-  OpenSources only(String source) {
+  OpenSources restrictedTo(String source) {
     GroupOffsets groups = groupOffsets.get(source);
     return new OpenSources(
         new SourceCatalog(List.of(catalog.source(source))),

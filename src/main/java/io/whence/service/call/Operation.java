@@ -23,9 +23,12 @@ public sealed interface Operation<Q, R> {
   Permission permission();
 
   /**
-   * An operation whose handler runs on a worker thread. The thread is released as soon as the handler returns, even if the response is not complete yet.
+   * An operation whose handler runs on a worker thread. The thread is released as soon as the
+   * handler returns, even if the response is not complete yet.
    *
-   * @param resultCount returns the number of results in a response. If a response with many results completes asynchronously, for example on the fsync thread, it is handed to a worker for serialization.
+   * @param resultCount returns the number of results in a response. If a response with many results
+   *     completes asynchronously, for example on the fsync thread, it is handed to a worker for
+   *     serialization.
    */
   record Pooled<Q, R>(
       String name,
@@ -35,7 +38,10 @@ public sealed interface Operation<Q, R> {
       ToIntFunction<R> resultCount)
       implements Operation<Q, R> {}
 
-  /** An operation that runs in short time slices on the event loop, and moves to a worker thread only if it needs I/O. */
+  /**
+   * An operation that runs in short time slices on the event loop, and moves to a worker thread
+   * only if it needs I/O.
+   */
   record Sliced<Q, R>(
       String name, Permission permission, BiFunction<Q, CallScope, SlicedTask<R>> handler)
       implements Operation<Q, R> {

@@ -24,7 +24,10 @@ public final class Overload {
         ErrorReason.OVERLOADED, message + "; retry after " + ms + " ms", RETRY_AFTER_MS, ms);
   }
 
-  /** Thrown to reject a whole call because of overload. The dispatcher counts the rejection in the metrics, and converts it to an error with a retry delay. */
+  /**
+   * Thrown to reject a whole call because of overload. The dispatcher counts the rejection in the
+   * metrics, and converts it to an error with a retry delay.
+   */
   public static final class Rejection extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

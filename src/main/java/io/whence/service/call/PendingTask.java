@@ -11,7 +11,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that did not finish in its first time slice on the event loop. Until it ends, the task is either queued or <i>claimed</i>, which means that one thread has exclusive ownership of it. Its request counts against the connection's memory quota during that time. When a queued task is cancelled, it ends immediately. It also drops its references to the request and its buffers, so that their memory can be freed even if a queue still references this object. Thread-safe.
+ * A task that did not finish in its first time slice on the event loop. Until it ends, the task is
+ * either queued or <i>claimed</i>, which means that one thread has exclusive ownership of it. Its
+ * request counts against the connection's memory quota during that time. When a queued task is
+ * cancelled, it ends immediately. It also drops its references to the request and its buffers, so
+ * that their memory can be freed even if a queue still references this object. Thread-safe.
  */
 final class PendingTask {
   private enum State {
@@ -26,14 +30,14 @@ final class PendingTask {
     }
   }
 
-  private static final Runnable NOTHING = () -> {};
+  private static final Runnable NO_OP = () -> {};
 
-  private final AtomicReference<Runnable> release = new AtomicReference<>(NOTHING);
+  private final AtomicReference<Runnable> release = new AtomicReference<>(NO_OP);
   private final RequestContext context;
   private final long bytes;
   private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
   private volatile @Nullable Payload<?> payload;
-  private volatile Runnable stopListening = () -> {};
+  private volatile Runnable removeCancelListener = () -> {};
   private volatile Runnable stopTimer = () -> {};
 
   private PendingTask(Payload<?> payload, RequestContext context) {
@@ -46,12 +50,12 @@ final class PendingTask {
   static <R> PendingTask start(
       SlicedTask<R> task, RequestContext context, UniEmitter<? super R> emitter, EventLoop loop) {
     PendingTask pending = new PendingTask(new Payload<>(task, emitter), context);
-    Optional<String> rejection = pending.owner().requestMemory().enter(pending.bytes);
+    Optional<String> rejection = pending.owner().requestMemory().tryReserve(pending.bytes);
     if (rejection.isPresent()) {
       task.reset();
       throw new Overload.Rejection(rejection.get());
     }
-    pending.stopListening = context.onCancel(() -> loop.execute(pending::endIfCancelled));
+    pending.removeCancelListener = context.onCancel(() -> loop.execute(pending::endIfCancelled));
     return pending;
   }
 
@@ -89,7 +93,8 @@ final class PendingTask {
   }
 
   /**
-   * Submits this queued task to a worker. If the worker pool rejects it, completes the task with an error and returns false.
+   * Submits this queued task to a worker. If the worker pool rejects it, completes the task with an
+   * error and returns false.
    *
    * @param onFinished runs after the task has ended, but only if the worker pool accepted it
    */
@@ -108,7 +113,7 @@ final class PendingTask {
    * loop when the wait completes.
    */
   void park(EventLoop loop, Runnable resume) {
-    CompletableFuture<?> awaited = task().awaited();
+    CompletableFuture<?> awaited = task().awaitedFuture();
     if (unclaim()) {
       var unused = awaited.whenComplete((result, failure) -> loop.execute(resume));
     }
@@ -120,7 +125,7 @@ final class PendingTask {
   }
 
   void release() {
-    release.getAndSet(NOTHING).run();
+    release.getAndSet(NO_OP).run();
   }
 
   private void finish(Runnable onFinished) {
@@ -150,15 +155,18 @@ final class PendingTask {
     }
   }
 
-  /** Ends a claimed task. It completes with its result if {@code failure} is null, and fails otherwise. */
+  /**
+   * Ends a claimed task. It completes with its result if {@code failure} is null, and fails
+   * otherwise.
+   */
   void end(@Nullable Throwable failure) {
     Payload<?> finalPayload = Objects.requireNonNull(payload, "the task has ended");
     payload = null;
     state.set(State.ENDED);
-    stopListening.run();
+    removeCancelListener.run();
     stopTimer.run();
     release();
-    owner().requestMemory().leave(bytes);
+    owner().requestMemory().release(bytes);
     if (failure == null) {
       finalPayload.complete();
     } else {

@@ -8,7 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The caller, deadline and cancellation signal of a request. A transport, such as gRPC or HTTP, passes this context to the dispatcher together with the request message. Thread-safe.
+ * The caller, deadline and cancellation signal of a request. A transport, such as gRPC or HTTP,
+ * passes this context to the dispatcher together with the request message. Thread-safe.
  *
  * @param deadlineNanos the deadline on the {@link System#nanoTime} clock, if there is one
  */
@@ -23,7 +24,7 @@ public record RequestContext(Caller caller, OptionalLong deadlineNanos, Signal s
   }
 
   /** Returns a context whose deadline is at most {@code timeout} from now. */
-  public RequestContext within(Duration timeout) {
+  public RequestContext withTimeout(Duration timeout) {
     long nanos = TimeUnit.NANOSECONDS.convert(timeout);
     return remainingNanos() <= nanos
         ? this

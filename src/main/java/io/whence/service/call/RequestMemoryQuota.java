@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class RequestMemoryQuota {
   /** The server-wide limit is the maximum heap size divided by this value. */
-  private static final int MEMORY_SHARE = 8;
+  private static final int HEAP_DIVISOR = 8;
 
   /** The per-connection limit is the server-wide limit divided by this value. */
-  private static final int CONNECTION_SHARE = 4;
+  private static final int CONNECTION_DIVISOR = 4;
 
   private final AtomicLong serverBytes;
   private final AtomicLong bytes = new AtomicLong();
@@ -23,24 +23,27 @@ public final class RequestMemoryQuota {
   }
 
   public static long maxServerBytes() {
-    return Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
+    return Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
   }
 
-  public static long maxBytes() {
-    return maxServerBytes() / CONNECTION_SHARE;
+  public static long maxConnectionBytes() {
+    return maxServerBytes() / CONNECTION_DIVISOR;
   }
 
   /**
-   * Reserves memory for a request until {@link #leave} is called. If the reservation would exceed a limit, reserves nothing and returns the reason to reject the request.
+   * Reserves memory for a request until {@link #release} is called. If the reservation would exceed
+   * a limit, reserves nothing and returns the reason to reject the request.
    */
-  public Optional<String> enter(long requestBytes) {
+  public Optional<String> tryReserve(long requestBytes) {
     long connectionBefore = bytes.getAndAdd(requestBytes);
     long serverBefore = serverBytes.getAndAdd(requestBytes);
     Optional<String> rejection = Optional.empty();
-    if (connectionBefore > 0 && connectionBefore + requestBytes > maxBytes()) {
+    if (connectionBefore > 0 && connectionBefore + requestBytes > maxConnectionBytes()) {
       rejection =
           Optional.of(
-              "pending requests on this connection already use " + connectionBefore + " bytes of memory");
+              "pending requests on this connection already use "
+                  + connectionBefore
+                  + " bytes of memory");
     } else if (serverBefore > 0 && serverBefore + requestBytes > maxServerBytes()) {
       rejection =
           Optional.of(
@@ -49,12 +52,12 @@ public final class RequestMemoryQuota {
                   + " bytes of memory");
     }
     if (rejection.isPresent()) {
-      leave(requestBytes);
+      release(requestBytes);
     }
     return rejection;
   }
 
-  public void leave(long requestBytes) {
+  public void release(long requestBytes) {
     bytes.addAndGet(-requestBytes);
     serverBytes.addAndGet(-requestBytes);
   }

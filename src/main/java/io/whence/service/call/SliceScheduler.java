@@ -17,22 +17,23 @@ final class SliceScheduler {
   }
 
   <R> Uni<R> run(SlicedTask<R> task, RequestContext context) {
-    SlicedTask.Step status = task.advance(new TimeSlice(threads.nanoClock()));
-    if (status == SlicedTask.Step.DONE) {
+    SlicedTask.AdvanceStatus status = task.advance(new TimeSlice(threads.nanoClock()));
+    if (status == SlicedTask.AdvanceStatus.DONE) {
       return Uni.createFrom().item(task.result());
     }
     return Uni.createFrom()
         .<R>emitter(
             emitter -> {
               EventLoop loop = threads.currentLoop().get();
-              proceed(PendingTask.start(task, context, emitter, loop), status, loop);
+              scheduleRemainingWork(PendingTask.start(task, context, emitter, loop), status, loop);
             });
   }
 
-  private void proceed(PendingTask pending, SlicedTask.Step status, EventLoop loop) {
-    if (status == SlicedTask.Step.YIELD) {
+  private void scheduleRemainingWork(
+      PendingTask pending, SlicedTask.AdvanceStatus status, EventLoop loop) {
+    if (status == SlicedTask.AdvanceStatus.YIELD) {
       queues.computeIfAbsent(loop, key -> new LoopQueue(threads, key)).add(pending);
-    } else if (status == SlicedTask.Step.NEEDS_IO) {
+    } else if (status == SlicedTask.AdvanceStatus.NEEDS_IO) {
       pending.finishOnWorker(threads, () -> {});
     } else if (pending.claim()) {
       pending.park(loop, () -> resume(pending, loop));
@@ -40,23 +41,24 @@ final class SliceScheduler {
   }
 
   /**
-   * Resumes a small task that was waiting for a broker's response. The task's next time slice runs immediately, without being pending.
+   * Resumes a small task that was waiting for a broker's response. The task's next time slice runs
+   * immediately, without being pending.
    */
   private void resume(PendingTask pending, EventLoop loop) {
     if (!pending.claim()) {
       return;
     }
-    SlicedTask.Step status;
+    SlicedTask.AdvanceStatus status;
     try {
       status = pending.task().advance(new TimeSlice(threads.nanoClock()));
     } catch (RuntimeException | Error e) {
       pending.end(e);
       return;
     }
-    if (status == SlicedTask.Step.DONE) {
+    if (status == SlicedTask.AdvanceStatus.DONE) {
       pending.end(null);
     } else if (pending.unclaim()) {
-      proceed(pending, status, loop);
+      scheduleRemainingWork(pending, status, loop);
     }
   }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface SlicedTask<R> {
   /** The status of the task when {@link SlicedTask#advance} returns. */
-  enum Step {
+  enum AdvanceStatus {
     DONE,
     /**
      * The time slice has elapsed, or the remaining work needs so much memory that the task must
@@ -18,19 +18,23 @@ public interface SlicedTask<R> {
     YIELD,
     /** The next unit of work needs I/O, so the task must move to a worker. */
     NEEDS_IO,
-    /** The task can advance again once {@link #awaited} has completed. */
+    /** The task can advance again once {@link #awaitedFuture} has completed. */
     WAITING
   }
 
   /** Continues the work, without blocking, for at most one time slice. */
-  Step advance(TimeSlice slice);
+  AdvanceStatus advance(TimeSlice slice);
 
   /**
-   * Returns the future that a {@link Step#WAITING} task is waiting for. The future completes no later than the call's deadline.
+   * Returns the future that a {@link AdvanceStatus#WAITING} task is waiting for. The future
+   * completes no later than the call's deadline.
    */
-  CompletableFuture<?> awaited();
+  CompletableFuture<?> awaitedFuture();
 
-  /** Completes the remaining work on a worker thread. This method may block on file I/O, but must not block while waiting for a broker. */
+  /**
+   * Completes the remaining work on a worker thread. This method may block on file I/O, but must
+   * not block while waiting for a broker.
+   */
   Uni<Void> finish();
 
   /** Returns the response of a completed task. */

@@ -3,8 +3,9 @@ package io.whence.service.call;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how long a task runs on an event loop before it yields. Reading the clock costs as much as an in-memory offset lookup, so the
- * clock is read only every {@value #UNITS_PER_CHECK} units of work. Not thread-safe.
+ * Limits how long a task runs on an event loop before it yields. Reading the clock costs as much as
+ * an in-memory offset lookup, so the clock is read only every {@value #UNITS_PER_CHECK} units of
+ * work. Not thread-safe.
  */
 public final class TimeSlice {
   private static final long LENGTH_NANOS = 250_000;
@@ -45,19 +46,19 @@ public final class TimeSlice {
   }
 
   /** Makes the next {@link #isCheckDue} call return true. Used after an expensive unit of work. */
-  public void checkNext() {
+  public void forceNextCheck() {
     unitsUntilCheck = 1;
   }
 
   /**
-   * Returns whether the task may send a broker request and return {@link SlicedTask.Step#WAITING}
-   * instead of moving to a worker.
+   * Returns whether the task may send a broker request and return {@link
+   * SlicedTask.AdvanceStatus#WAITING} instead of moving to a worker.
    */
   public boolean allowsWait() {
     return allowsWait;
   }
 
-  public boolean isOver() {
+  public boolean hasElapsed() {
     return nanoClock.getAsLong() - endNanos >= 0;
   }
 }

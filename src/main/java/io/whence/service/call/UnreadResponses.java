@@ -5,14 +5,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Counts the bytes of responses that clients have not read yet, per connection and per server.
- * These responses occupy memory, so large lookup requests are rejected while either count exceeds its limit. Thread-safe.
+ * These responses occupy memory, so large lookup requests are rejected while either count exceeds
+ * its limit. Thread-safe.
  */
 public final class UnreadResponses {
   /** The limit per connection. */
   public static final long MAX_BYTES = 32L << 20;
 
   /** The server-wide limit is the maximum heap size divided by this value. */
-  private static final int MEMORY_SHARE = 8;
+  private static final int HEAP_DIVISOR = 8;
 
   private final AtomicLong serverBytes;
   private final AtomicLong bytes = new AtomicLong();
@@ -39,7 +40,7 @@ public final class UnreadResponses {
       return Optional.of(
           "the client has not read " + bytes + " bytes of responses on this connection");
     }
-    return serverBytes.get() > Runtime.getRuntime().maxMemory() / MEMORY_SHARE
+    return serverBytes.get() > Runtime.getRuntime().maxMemory() / HEAP_DIVISOR
         ? Optional.of("clients have not read " + serverBytes + " bytes of responses")
         : Optional.empty();
   }

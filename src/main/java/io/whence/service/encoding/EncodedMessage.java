@@ -7,7 +7,7 @@ public final class EncodedMessage implements AutoCloseable {
   private final byte[] bytes;
   private final int offset;
   private final int length;
-  private Runnable release = () -> {};
+  private Runnable closeAction = () -> {};
 
   public EncodedMessage(byte[] bytes, int offset, int length) {
     this.bytes = bytes;
@@ -29,13 +29,13 @@ public final class EncodedMessage implements AutoCloseable {
   }
 
   public EncodedMessage onClose(Runnable action) {
-    release = action;
+    closeAction = action;
     return this;
   }
 
   /** Returns the buffer to its pool. A buffer that is never returned is garbage collected. */
   @Override
   public void close() {
-    release.run();
+    closeAction.run();
   }
 }

@@ -12,11 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes protobuf fields to a reusable, growing buffer. Only the methods that say so grow the buffer. Before calling any other write method, reserve space with {@link #ensure}. Not thread-safe.
+ * Writes protobuf fields to a reusable, growing buffer. Only the methods that say so grow the
+ * buffer. Before calling any other write method, reserve space with {@link #ensureCapacity}. Not
+ * thread-safe.
  */
 public final class MessageBytes {
   /** The maximum size of a tag and a varint, for field numbers below 16. */
-  public static final int MAX_NUMBER_BYTES = 1 + 10;
+  public static final int MAX_VARINT_FIELD_BYTES = 1 + 10;
 
   private static final int INITIAL_BYTES = 4096;
   private static final int LENGTH_BYTES = 5;
@@ -24,7 +26,7 @@ public final class MessageBytes {
   private static final int SEVEN_BITS = 0x7f;
   private static final int TAG_TYPE_BITS = 3;
 
-  private static final VarHandle WORDS =
+  private static final VarHandle LONG_VIEW =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private byte[] bytes = new byte[INITIAL_BYTES];
@@ -47,7 +49,7 @@ public final class MessageBytes {
     return new EncodedMessage(bytes, 0, position);
   }
 
-  public void ensure(int extraBytes) {
+  public void ensureCapacity(int extraBytes) {
     if (bytes.length - position < extraBytes) {
       int requiredBytes = Math.addExact(position, extraBytes);
       // Double the capacity, up to the maximum array size.
@@ -57,14 +59,14 @@ public final class MessageBytes {
   }
 
   /** Writes a varint field even if it is zero, for fields with explicit presence. */
-  public void number(int field, long value) {
-    position = number(bytes, position, field, value);
+  public void writeVarintField(int field, long value) {
+    position = writeVarintField(bytes, position, field, value);
   }
 
   /** Writes a varint field unless it is zero, for fields with implicit presence. */
-  public void numberUnlessZero(int field, long value) {
+  public void writeVarintFieldUnlessZero(int field, long value) {
     if (value != 0) {
-      number(field, value);
+      writeVarintField(field, value);
     }
   }
 
@@ -72,47 +74,48 @@ public final class MessageBytes {
    * Writes a varint field at the given position and returns the next position. This static form
    * lets a hot loop keep the position in a local variable.
    */
-  public static int number(byte[] target, int index, int field, long value) {
+  public static int writeVarintField(byte[] target, int index, int field, long value) {
     target[index] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
-    return varint(target, index + 1, value);
+    return writeVarint(target, index + 1, value);
   }
 
-  public static int numberUnlessZero(byte[] target, int index, int field, long value) {
-    return value == 0 ? index : number(target, index, field, value);
+  public static int writeVarintFieldUnlessZero(byte[] target, int index, int field, long value) {
+    return value == 0 ? index : writeVarintField(target, index, field, value);
   }
 
   /**
-   * Like {@link #numberUnlessZero}, but leaves the bytes after the field untouched. The faster encoding used by that method may overwrite them.
+   * Like {@link #writeVarintFieldUnlessZero}, but leaves the bytes after the field untouched. The
+   * faster encoding used by that method may overwrite them.
    */
-  public void insertNumberUnlessZero(int field, long value) {
+  public void insertVarintFieldUnlessZero(int field, long value) {
     if (value != 0) {
       bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
-      position = exactVarint(bytes, position, value);
+      position = writeVarintBytewise(bytes, position, value);
     }
   }
 
   /** Writes a string field unless it is empty. Grows the buffer if needed. */
-  public void text(int field, String text) {
+  public void writeString(int field, String text) {
     if (!text.isEmpty()) {
       byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-      ensure(1 + LENGTH_BYTES + utf8.length);
-      lengthDelimited(field, utf8.length);
+      ensureCapacity(1 + LENGTH_BYTES + utf8.length);
+      writeTagAndLength(field, utf8.length);
       System.arraycopy(utf8, 0, bytes, position, utf8.length);
       position += utf8.length;
     }
   }
 
   /** Writes a message field. Grows the buffer if needed. */
-  public void message(int field, MessageLite message) {
-    ensure(1 + LENGTH_BYTES);
-    lengthDelimited(field, message.getSerializedSize());
-    fields(message);
+  public void writeMessage(int field, MessageLite message) {
+    ensureCapacity(1 + LENGTH_BYTES);
+    writeTagAndLength(field, message.getSerializedSize());
+    writeFields(message);
   }
 
   /** Writes the fields of a message, without a tag or length prefix. Grows the buffer if needed. */
-  public void fields(MessageLite message) {
+  public void writeFields(MessageLite message) {
     int size = message.getSerializedSize();
-    ensure(size);
+    ensureCapacity(size);
     try {
       message.writeTo(CodedOutputStream.newInstance(bytes, position, size));
     } catch (IOException e) {
@@ -122,7 +125,7 @@ public final class MessageBytes {
   }
 
   /** Writes fields that are already encoded. */
-  public void copy(byte[] fields) {
+  public void writeRawBytes(byte[] fields) {
     System.arraycopy(fields, 0, bytes, position, fields.length);
     position += fields.length;
   }
@@ -132,8 +135,8 @@ public final class MessageBytes {
    * content for {@link #endMessage}. Grows the buffer if needed.
    */
   public int beginMessage(int field, int maxBytes) {
-    ensure(1 + LENGTH_BYTES + maxBytes);
-    position = beginShort(bytes, position, field);
+    ensureCapacity(1 + LENGTH_BYTES + maxBytes);
+    position = beginShortMessage(bytes, position, field);
     return position;
   }
 
@@ -141,46 +144,47 @@ public final class MessageBytes {
     int length = position - contentStart;
     int extraPrefixBytes = varintBytes(length) - 1;
     if (extraPrefixBytes > 0) {
-      ensure(extraPrefixBytes);
+      ensureCapacity(extraPrefixBytes);
       System.arraycopy(bytes, contentStart, bytes, contentStart + extraPrefixBytes, length);
       position += extraPrefixBytes;
     }
-    exactVarint(bytes, contentStart - 1, length);
+    writeVarintBytewise(bytes, contentStart - 1, length);
   }
 
   /** Writes a tag and a length prefix. */
-  public void lengthDelimited(int field, int length) {
+  public void writeTagAndLength(int field, int length) {
     bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    position = exactVarint(bytes, position, length);
+    position = writeVarintBytewise(bytes, position, length);
   }
 
   /** Begins a nested message of less than 128 bytes, and returns the position of its content. */
-  public static int beginShort(byte[] target, int index, int field) {
+  public static int beginShortMessage(byte[] target, int index, int field) {
     target[index] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
     return index + 2;
   }
 
-  public static void endShort(byte[] target, int contentStart, int end) {
+  public static void endShortMessage(byte[] target, int contentStart, int end) {
     target[contentStart - 1] = (byte) (end - contentStart);
   }
 
   /**
    * Begins a length-delimited field of any size, and returns the position of its content for {@link
-   * #endLong}. Grows the buffer if needed.
+   * #endLengthDelimited}. Grows the buffer if needed.
    */
-  public int beginLong(int field) {
-    ensure(2 + LENGTH_BYTES); // Field numbers of 16 and above need a two-byte tag.
+  public int beginLengthDelimited(int field) {
+    ensureCapacity(2 + LENGTH_BYTES); // Field numbers of 16 and above need a two-byte tag.
     int tag = (field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-    position = exactVarint(bytes, position, tag) + LENGTH_BYTES;
+    position = writeVarintBytewise(bytes, position, tag) + LENGTH_BYTES;
     return position;
   }
 
   /**
-   * Writes the length prefix. If the prefix is shorter than the space reserved for it, the content is moved back to close the gap.
+   * Writes the length prefix. If the prefix is shorter than the space reserved for it, the content
+   * is moved back to close the gap.
    */
-  public void endLong(int contentStart) {
+  public void endLengthDelimited(int contentStart) {
     int length = position - contentStart;
-    position = exactVarint(bytes, contentStart - LENGTH_BYTES, length);
+    position = writeVarintBytewise(bytes, contentStart - LENGTH_BYTES, length);
     System.arraycopy(bytes, contentStart, bytes, position, length);
     position += length;
   }
@@ -189,7 +193,7 @@ public final class MessageBytes {
    * Writes a varint and returns the next position. May overwrite bytes after the value, up to
    * {@code start + 8}.
    */
-  static int varint(byte[] target, int start, long value) {
+  static int writeVarint(byte[] target, int start, long value) {
     if (value >>> 7 == 0) {
       target[start] = (byte) value;
       return start + 1;
@@ -200,18 +204,18 @@ public final class MessageBytes {
       return start + 2;
     }
     if (value >>> 56 != 0) {
-      return exactVarint(target, start, value);
+      return writeVarintBytewise(target, start, value);
     }
     // Spreads the 7-bit groups over the bytes of one word.
     long word = (value & 0xfffffffL) | ((value >>> 28) << 32);
     word = (word & 0x00003fff00003fffL) | ((word & 0x0fffc0000fffc000L) << 2);
     word = (word & 0x007f007f007f007fL) | ((word & 0x3f803f803f803f80L) << 1);
     int lastByteShift = (Long.SIZE - 1 - Long.numberOfLeadingZeros(word)) & -Byte.SIZE;
-    WORDS.set(target, start, word | (0x8080808080808080L & ((1L << lastByteShift) - 1)));
+    LONG_VIEW.set(target, start, word | (0x8080808080808080L & ((1L << lastByteShift) - 1)));
     return start + (lastByteShift >>> 3) + 1;
   }
 
-  private static int exactVarint(byte[] target, int start, long value) {
+  private static int writeVarintBytewise(byte[] target, int start, long value) {
     int index = start;
     long remainingBits = value;
     while ((remainingBits & ~SEVEN_BITS) != 0) {

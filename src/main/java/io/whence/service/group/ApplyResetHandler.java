@@ -28,7 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Handles the ApplyReset RPC, which commits the offsets of a plan created by PlanReset. A <i>fallback</i> is the offset that the plan proposes for a partition in which the reset target has no match. A fallback is committed only if the request accepts it. Thread-safe. */
+/**
+ * Handles the ApplyReset RPC, which commits the offsets of a plan created by PlanReset. A
+ * <i>fallback</i> is the offset that the plan proposes for a partition in which the reset target
+ * has no match. A fallback is committed only if the request accepts it. Thread-safe.
+ */
 public final class ApplyResetHandler {
   private final ResetPlans plans;
   private final ResetApplier applier;
@@ -39,8 +43,8 @@ public final class ApplyResetHandler {
   }
 
   public Uni<ApplyResetResponse> apply(ApplyResetRequest request, CallScope scope) {
-    check(request, scope.limits());
-    FallbackChoice choice = choice(request);
+    validate(request, scope.limits());
+    FallbackChoice choice = parseFallbackChoice(request);
     LogSource source = scope.source(request.getSource());
     GroupOffsets offsets = scope.groupOffsets(source);
     SharedPlans sharedPlans = new SharedPlans(plans, offsets.sharedState(), scope.brokerWait());
@@ -52,7 +56,8 @@ public final class ApplyResetHandler {
               ResetPlan plan = storedPlan.plan();
               authorize(plan, source, scope);
               FallbackDecision decision =
-                  new FallbackDecision(choice, accepted(request, plan, scope.limits()));
+                  new FallbackDecision(
+                      choice, partitionsWithAcceptedFallback(request, plan, scope.limits()));
               scope.listener().onPartitions(scope.rpc(), plan.partitions().size());
               Uni<List<AppliedReset>> result =
                   storedPlan.applied().isPresent()
@@ -62,11 +67,12 @@ public final class ApplyResetHandler {
                               applier.apply(
                                   plan.id(), decision, writer, offsets, scope.cancellation()))
                           .call(appliedResets -> sharedPlans.publishResult(plan, appliedResets));
-              return result.map(appliedResets -> response(plan, appliedResets, offsets.commitWarnings()));
+              return result.map(
+                  appliedResets -> response(plan, appliedResets, offsets.commitWarnings()));
             });
   }
 
-  private static void check(ApplyResetRequest request, CallLimits limits) {
+  private static void validate(ApplyResetRequest request, CallLimits limits) {
     if (request.getPlanId().isEmpty()) {
       throw BadRequests.missing(
           FieldPath.of("plan_id"), "specify the plan_id returned by PlanReset");
@@ -79,7 +85,7 @@ public final class ApplyResetHandler {
     }
   }
 
-  private static FallbackChoice choice(ApplyResetRequest request) {
+  private static FallbackChoice parseFallbackChoice(ApplyResetRequest request) {
     return switch (request.getFallbacks()) {
       case FALLBACK_CHOICE_UNSPECIFIED -> FallbackChoice.REFUSE;
       case FALLBACK_CHOICE_ACCEPT -> FallbackChoice.ACCEPT;
@@ -107,8 +113,11 @@ public final class ApplyResetHandler {
     }
   }
 
-  /** Returns the partitions whose fallback offsets the request accepts. Throws if the request names a topic or partition that is not in the plan. */
-  private static Set<TopicPartition> accepted(
+  /**
+   * Returns the partitions whose fallback offsets the request accepts. Throws if the request names
+   * a topic or partition that is not in the plan.
+   */
+  private static Set<TopicPartition> partitionsWithAcceptedFallback(
       ApplyResetRequest request, ResetPlan plan, CallLimits limits) {
     Map<String, Set<TopicPartition>> plannedByTopic = new HashMap<>();
     for (PlannedReset reset : plan.partitions()) {
@@ -119,18 +128,21 @@ public final class ApplyResetHandler {
     Set<TopicPartition> acceptedPartitions = new HashSet<>();
     for (int i = 0; i < request.getAcceptedFallbacksCount(); i++) {
       TopicPartitions requestedTopic = request.getAcceptedFallbacks(i);
-      Set<TopicPartition> plannedInTopic = plannedByTopic.getOrDefault(requestedTopic.getTopic(), Set.of());
+      Set<TopicPartition> plannedInTopic =
+          plannedByTopic.getOrDefault(requestedTopic.getTopic(), Set.of());
       if (plannedInTopic.isEmpty()) {
-        throw notPlanned(i, "topic '" + BadRequests.shown(requestedTopic.getTopic()) + "'");
+        throw notInPlanError(
+            i, "topic '" + BadRequests.truncateForDisplay(requestedTopic.getTopic()) + "'");
       }
       if (requestedTopic.getPartitionsCount() == 0) {
-        budget.take(plannedInTopic.size(), FieldPath.of("accepted_fallbacks", i));
+        budget.add(plannedInTopic.size(), FieldPath.of("accepted_fallbacks", i));
         acceptedPartitions.addAll(plannedInTopic);
       }
       for (int partitionNumber : requestedTopic.getPartitionsList()) {
         TopicPartition partition = new TopicPartition(requestedTopic.getTopic(), partitionNumber);
         if (!plannedInTopic.contains(partition)) {
-          throw notPlanned(i, "partition " + partitionNumber + " of topic '" + requestedTopic.getTopic() + "'");
+          throw notInPlanError(
+              i, "partition " + partitionNumber + " of topic '" + requestedTopic.getTopic() + "'");
         }
         acceptedPartitions.add(partition);
       }
@@ -138,7 +150,7 @@ public final class ApplyResetHandler {
     return acceptedPartitions;
   }
 
-  private static WhenceException notPlanned(int index, String description) {
+  private static WhenceException notInPlanError(int index, String description) {
     return BadRequests.invalid(
         FieldPath.of("accepted_fallbacks", index), description, "the plan has no " + description);
   }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates CommitOffset entries and batches them by group in one pass. Batches preserve request
- * order, so that the results of all groups can be returned in the order of the request's entries. Not thread-safe.
+ * order, so that the results of all groups can be returned in the order of the request's entries.
+ * Not thread-safe.
  */
 final class CommitBatches {
   /**
@@ -41,8 +42,8 @@ final class CommitBatches {
   private @Nullable Batch lastBatch;
 
   private String lastTopic = "";
-  private String lastIdText = "";
-  private @Nullable TopicId lastId;
+  private String lastTopicIdText = "";
+  private @Nullable TopicId lastTopicId;
 
   private CommitBatches(CommitOffsetRequest request) {
     this.request = request;
@@ -75,17 +76,17 @@ final class CommitBatches {
     return batches;
   }
 
-  int batchOf(int entry) {
+  int batchIndexOf(int entry) {
     return batchOfEntry[entry];
   }
 
   private void add(int index, io.whence.v1.CommitEntry entry) {
-    Batch batch = batch(index, entry);
-    batchOfEntry[index] = batch.number;
-    check(index, entry);
+    Batch batch = findOrCreateBatch(index, entry);
+    batchOfEntry[index] = batch.batchIndex;
+    validateEntry(index, entry);
     TopicPartition partition = new TopicPartition(topic(entry), entry.getPartition());
-    if (!batch.add(partition)) {
-      throw duplicate(index, batch, partition);
+    if (!batch.registerPartition(partition)) {
+      throw duplicatePartitionError(index, batch, partition);
     }
     batch.entries.add(
         new CommitEntry(
@@ -93,14 +94,14 @@ final class CommitBatches {
             entry.getNextOffset(),
             entry.hasLeaderEpoch() ? entry.getLeaderEpoch() : -1,
             entry.getMetadata(),
-            expected(entry),
+            expectedOffset(entry),
             entry.hasWriterEpoch() ? entry.getWriterEpoch() : -1,
             topicId(index, entry.getTopicId()),
             entry.getAllowRewind(),
             entry.getAllowOutOfRange()));
   }
 
-  private Batch batch(int index, io.whence.v1.CommitEntry entry) {
+  private Batch findOrCreateBatch(int index, io.whence.v1.CommitEntry entry) {
     String group = entry.getGroup().isEmpty() ? request.getGroup() : entry.getGroup();
     Batch last = lastBatch;
     if (last != null && last.group.equals(group)) {
@@ -127,7 +128,7 @@ final class CommitBatches {
     GroupChecks.requireMaxLength(group, MAX_GROUP_CHARS, field);
   }
 
-  private static void check(int index, io.whence.v1.CommitEntry entry) {
+  private static void validateEntry(int index, io.whence.v1.CommitEntry entry) {
     if (entry.getTopic().isEmpty()) {
       throw BadRequests.missing(path(index, "topic"), "specify a topic name");
     }
@@ -135,35 +136,38 @@ final class CommitBatches {
       GroupChecks.requireKafkaString(entry.getTopic(), path(index, "topic"));
     }
     if (entry.getPartition() < 0) {
-      throw negative(index, "partition", entry.getPartition(), "partition numbers start at 0");
+      throw negativeValueError(
+          index, "partition", entry.getPartition(), "partition numbers start at 0");
     }
     if (!entry.hasNextOffset()) {
       throw BadRequests.missing(
           path(index, "next_offset"), "specify the offset of the next record to read");
     }
     if (entry.getNextOffset() < 0) {
-      throw negative(
+      throw negativeValueError(
           index,
           "next_offset",
           entry.getNextOffset(),
           "specify the offset of the next record to read, or omit the entry");
     }
-    checkGuards(index, entry);
+    validateEpochsAndExpectedOffset(index, entry);
   }
 
-  private static void checkGuards(int index, io.whence.v1.CommitEntry entry) {
+  private static void validateEpochsAndExpectedOffset(int index, io.whence.v1.CommitEntry entry) {
     if (entry.getLeaderEpoch() < 0) {
-      throw negative(index, "leader_epoch", entry.getLeaderEpoch(), "leave it unset for none");
+      throw negativeValueError(
+          index, "leader_epoch", entry.getLeaderEpoch(), "leave it unset for none");
     }
     if (entry.getWriterEpoch() < 0) {
-      throw negative(index, "writer_epoch", entry.getWriterEpoch(), "leave it unset for none");
+      throw negativeValueError(
+          index, "writer_epoch", entry.getWriterEpoch(), "leave it unset for none");
     }
     if (entry.hasExpectedOffset() && entry.getExpectNoOffset()) {
       throw BadRequests.invalid(
           path(index, "expect_no_offset"), true, "expected_offset is also set; set only one");
     }
     if (entry.getExpectedOffset() < 0) {
-      throw negative(
+      throw negativeValueError(
           index,
           "expected_offset",
           entry.getExpectedOffset(),
@@ -171,7 +175,7 @@ final class CommitBatches {
     }
   }
 
-  private static Expected expected(io.whence.v1.CommitEntry entry) {
+  private static Expected expectedOffset(io.whence.v1.CommitEntry entry) {
     if (entry.getExpectNoOffset()) {
       return Expected.NOTHING;
     }
@@ -180,7 +184,10 @@ final class CommitBatches {
         : Expected.ANYTHING;
   }
 
-  /** Returns the entry's topic name. Consecutive entries of the same topic share one string instance, so that its hash code is computed only once. */
+  /**
+   * Returns the entry's topic name. Consecutive entries of the same topic share one string
+   * instance, so that its hash code is computed only once.
+   */
   private String topic(io.whence.v1.CommitEntry entry) {
     if (!entry.getTopic().equals(lastTopic)) {
       lastTopic = entry.getTopic();
@@ -192,23 +199,24 @@ final class CommitBatches {
     if (text.isEmpty()) {
       return null;
     }
-    if (!text.equals(lastIdText)) {
+    if (!text.equals(lastTopicIdText)) {
       try {
-        lastId = TopicId.parse(text);
+        lastTopicId = TopicId.parse(text);
       } catch (IllegalArgumentException e) {
         throw BadRequests.invalid(
             path(index, "topic_id"),
             text,
             "not a topic id (22 characters of URL-safe base64); get it from DescribeTopic");
       }
-      lastIdText = text;
+      lastTopicIdText = text;
     }
-    return lastId;
+    return lastTopicId;
   }
 
-  private RuntimeException duplicate(int index, Batch batch, TopicPartition partition) {
+  private RuntimeException duplicatePartitionError(
+      int index, Batch batch, TopicPartition partition) {
     int first = 0;
-    while (batchOfEntry[first] != batch.number || !entryHasPartition(first, partition)) {
+    while (batchOfEntry[first] != batch.batchIndex || !entryHasPartition(first, partition)) {
       first++;
     }
     return BadRequests.invalid(
@@ -217,7 +225,7 @@ final class CommitBatches {
         "partition "
             + partition.partition()
             + " of topic '"
-            + BadRequests.shown(partition.topic())
+            + BadRequests.truncateForDisplay(partition.topic())
             + "' duplicates entries["
             + first
             + "]; specify each partition once per group");
@@ -240,7 +248,8 @@ final class CommitBatches {
     }
   }
 
-  private static RuntimeException negative(int index, String name, long value, String remedy) {
+  private static RuntimeException negativeValueError(
+      int index, String name, long value, String remedy) {
     return BadRequests.invalid(path(index, name), value, value + " is negative; " + remedy);
   }
 
@@ -250,23 +259,25 @@ final class CommitBatches {
 
   /** The entries of one group. Not thread-safe. */
   static final class Batch {
-    private final int number;
+    private final int batchIndex;
     private final String group;
     private final List<CommitEntry> entries;
 
     /**
-     * The partitions added so far, used to detect duplicates. The set stays null as long as all entries belong to one topic and are in ascending partition order, because such entries cannot contain a duplicate.
+     * The partitions added so far, used to detect duplicates. The set stays null as long as all
+     * entries belong to one topic and are in ascending partition order, because such entries cannot
+     * contain a duplicate.
      */
     private @Nullable Set<TopicPartition> partitions;
 
     private Batch(int batchIndex, String group, int expectedCount) {
-      this.number = batchIndex;
+      this.batchIndex = batchIndex;
       this.group = group;
       entries = new ArrayList<>(expectedCount);
     }
 
     /** Returns false if the partition is a duplicate. */
-    private boolean add(TopicPartition partition) {
+    private boolean registerPartition(TopicPartition partition) {
       if (partitions == null) {
         TopicPartition last =
             entries.isEmpty() ? null : entries.get(entries.size() - 1).partition();

@@ -40,21 +40,26 @@ final class CommitEncoder {
     this.batches = batches;
   }
 
-  /** Encodes a {@link CommitOffsetResponse}. {@code groupResults} has one element per batch, in order. */
-  EncodedMessage response(List<GroupCommitResult> groupResults) {
+  /**
+   * Encodes a {@link CommitOffsetResponse}. {@code groupResults} has one element per batch, in
+   * order.
+   */
+  EncodedMessage encodeResponse(List<GroupCommitResult> groupResults) {
     MessageBytes out = new MessageBytes();
-    out.text(CommitOffsetResponse.SOURCE_FIELD_NUMBER, source);
-    out.ensure(request.getEntriesCount() * TYPICAL_RESULT_BYTES);
+    out.writeString(CommitOffsetResponse.SOURCE_FIELD_NUMBER, source);
+    out.ensureCapacity(request.getEntriesCount() * TYPICAL_RESULT_BYTES);
     int[] nextEntryInBatch = new int[groupResults.size()];
     ResultWriter results = new ResultWriter(out);
     for (int i = 0; i < request.getEntriesCount(); i++) {
-      int batchIndex = batches.batchOf(i);
+      int batchIndex = batches.batchIndexOf(i);
       CommitBatches.Batch batch = batches.all().get(batchIndex);
       int entryIndex = nextEntryInBatch[batchIndex]++;
       results.write(
-          batch.group(), batch.entries().get(entryIndex), groupResults.get(batchIndex).results().get(entryIndex));
+          batch.group(),
+          batch.entries().get(entryIndex),
+          groupResults.get(batchIndex).results().get(entryIndex));
     }
-    out.fields(
+    out.writeFields(
         CommitOffsetResponse.newBuilder()
             .setServerTimeMs(scope.serverTimeMs())
             .setReplayed(groupResults.stream().anyMatch(GroupCommitResult::replayed))
@@ -64,7 +69,7 @@ final class CommitEncoder {
   }
 
   /** Records commit outcomes in metrics, except for a dry run. */
-  void count(List<GroupCommitResult> groupResults) {
+  void recordMetrics(List<GroupCommitResult> groupResults) {
     if (request.getDryRun()) {
       return;
     }
@@ -87,14 +92,14 @@ final class CommitEncoder {
     }
     OUTCOMES.stream()
         .filter(outcome -> outcomeCounts[outcome.ordinal()] > 0)
-        .forEach(outcome -> report(outcome, outcomeCounts[outcome.ordinal()]));
-    failureCounts.forEach(this::report);
+        .forEach(outcome -> recordCommitCount(outcome, outcomeCounts[outcome.ordinal()]));
+    failureCounts.forEach(this::recordCommitCount);
     if (replayedCount > 0) {
       scope.listener().onCommits("replayed", replayedCount);
     }
   }
 
-  private void report(Enum<?> result, int count) {
+  private void recordCommitCount(Enum<?> result, int count) {
     scope.listener().onCommits(result.name().toLowerCase(Locale.ROOT), count);
   }
 
@@ -103,7 +108,7 @@ final class CommitEncoder {
     private final MessageBytes out;
     private String group = "";
     private String topic = "";
-    private byte[] names = {};
+    private byte[] encodedNames = {};
 
     ResultWriter(MessageBytes out) {
       this.out = out;
@@ -113,7 +118,7 @@ final class CommitEncoder {
       if (!groupName.equals(group) || !entry.partition().topic().equals(topic)) {
         group = groupName;
         topic = entry.partition().topic();
-        names =
+        encodedNames =
             io.whence.v1.CommitResult.newBuilder()
                 .setGroup(group)
                 .setTopic(topic)
@@ -123,25 +128,25 @@ final class CommitEncoder {
       int messageStart =
           out.beginMessage(
               CommitOffsetResponse.RESULTS_FIELD_NUMBER,
-              names.length + 4 * MessageBytes.MAX_NUMBER_BYTES);
-      out.copy(names);
-      out.numberUnlessZero(PARTITION_FIELD_NUMBER, entry.partition().partition());
-      out.number(OUTCOME_FIELD_NUMBER, outcome(result.outcome()).getNumber());
-      if (result.before() >= 0) {
-        out.number(OFFSET_BEFORE_FIELD_NUMBER, result.before());
+              encodedNames.length + 4 * MessageBytes.MAX_VARINT_FIELD_BYTES);
+      out.writeRawBytes(encodedNames);
+      out.writeVarintFieldUnlessZero(PARTITION_FIELD_NUMBER, entry.partition().partition());
+      out.writeVarintField(OUTCOME_FIELD_NUMBER, toProto(result.outcome()).getNumber());
+      if (result.previousOffset() >= 0) {
+        out.writeVarintField(OFFSET_BEFORE_FIELD_NUMBER, result.previousOffset());
       }
-      if (result.now() >= 0) {
-        out.number(OFFSET_NOW_FIELD_NUMBER, result.now());
+      if (result.currentOffset() >= 0) {
+        out.writeVarintField(OFFSET_NOW_FIELD_NUMBER, result.currentOffset());
       }
       WhenceException error = result.error();
       if (error != null) {
-        out.message(ERROR_FIELD_NUMBER, CallErrors.partitionError(error));
+        out.writeMessage(ERROR_FIELD_NUMBER, CallErrors.partitionError(error));
       }
       out.endMessage(messageStart);
     }
   }
 
-  private static CommitOutcome outcome(io.whence.commit.CommitOutcome outcome) {
+  private static CommitOutcome toProto(io.whence.commit.CommitOutcome outcome) {
     return switch (outcome) {
       case COMMITTED -> CommitOutcome.COMMIT_OUTCOME_COMMITTED;
       case UNCHANGED -> CommitOutcome.COMMIT_OUTCOME_UNCHANGED;

@@ -29,7 +29,9 @@ import org.jboss.logging.Logger;
  */
 public final class CommitHandler {
   /**
-   * When a commit is rejected, the group's current offsets are normally read back for the response. After these errors the read is skipped, because it would block for the same reason as the commit.
+   * When a commit is rejected, the group's current offsets are normally read back for the response.
+   * After these errors the read is skipped, because it would block for the same reason as the
+   * commit.
    */
   private static final Set<ErrorReason> SKIP_READ_BACK =
       EnumSet.of(
@@ -42,7 +44,7 @@ public final class CommitHandler {
 
   private final CommitOffsetRequest request;
   private final CallScope scope;
-  private final GroupOffsets groups;
+  private final GroupOffsets groupOffsets;
   private final CommitBatches batches;
   private final CommitEncoder encoder;
   private final String writer;
@@ -52,7 +54,7 @@ public final class CommitHandler {
     this.request = request;
     this.scope = scope;
     this.batches = batches;
-    groups = scope.groupOffsets(source);
+    groupOffsets = scope.groupOffsets(source);
     encoder = new CommitEncoder(request, scope, source.name(), batches);
     writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
   }
@@ -62,52 +64,59 @@ public final class CommitHandler {
     CommitBatches batches = CommitBatches.of(request, scope.limits());
     CommitHandler handler = new CommitHandler(request, scope, batches);
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
-    return handler.result();
+    return handler.commitAllGroups();
   }
 
-  private Uni<EncodedMessage> result() {
+  private Uni<EncodedMessage> commitAllGroups() {
     List<GroupCommitResult> provisionalResults = new ArrayList<>(batches.all().size());
-    List<CompletableFuture<GroupCommitResult>> resultFutures = new ArrayList<>(batches.all().size());
+    List<CompletableFuture<GroupCommitResult>> resultFutures =
+        new ArrayList<>(batches.all().size());
     boolean allResultsKnown = true;
     for (CommitBatches.Batch batch : batches.all()) {
       scope.cancellation().check();
       try {
-        CommitReply reply = groups.commit(request(batch), scope.cancellation());
+        CommitReply reply = groupOffsets.commit(request(batch), scope.cancellation());
         if (reply.hasResults()) {
           provisionalResults.add(GroupCommitResult.of(reply));
         } else {
           allResultsKnown = false;
         }
-        resultFutures.add(durable(batch, reply));
+        resultFutures.add(resultWhenDurable(batch, reply));
       } catch (RuntimeException e) {
-        GroupCommitResult failedResult = rejected(batch, e);
+        GroupCommitResult failedResult = rejectedResult(batch, e);
         provisionalResults.add(failedResult);
         resultFutures.add(CompletableFuture.completedFuture(failedResult));
       }
     }
     if (!allResultsKnown) {
-      return allOf(resultFutures).map(done -> actualResponse(resultFutures));
+      return allOf(resultFutures).map(done -> encodeFinalResults(resultFutures));
     }
     failIfAllRejected(provisionalResults);
-    // When Whence stores the offsets itself, the results are known before the fsync completes. Encode these provisional results while waiting. The response needs to be rebuilt only if a write fails.
-    EncodedMessage response = encoder.response(provisionalResults);
-    return allOf(resultFutures).map(done -> confirmedResponse(response, provisionalResults, resultFutures));
+    // When Whence stores the offsets itself, the results are known before the fsync completes.
+    // Encode these provisional results while waiting. The response needs to be rebuilt only if a
+    // write fails.
+    EncodedMessage response = encoder.encodeResponse(provisionalResults);
+    return allOf(resultFutures)
+        .map(done -> reuseOrRebuildResponse(response, provisionalResults, resultFutures));
   }
 
   private static Uni<Void> allOf(List<CompletableFuture<GroupCommitResult>> resultFutures) {
     return Uni.createFrom()
-        .completionStage(CompletableFuture.allOf(resultFutures.toArray(CompletableFuture<?>[]::new)));
+        .completionStage(
+            CompletableFuture.allOf(resultFutures.toArray(CompletableFuture<?>[]::new)));
   }
 
   /** Builds the response for commits whose results are known only after they complete. */
-  private EncodedMessage actualResponse(List<CompletableFuture<GroupCommitResult>> resultFutures) {
-    List<GroupCommitResult> finalResults = resultFutures.stream().map(CompletableFuture::join).toList();
+  private EncodedMessage encodeFinalResults(
+      List<CompletableFuture<GroupCommitResult>> resultFutures) {
+    List<GroupCommitResult> finalResults =
+        resultFutures.stream().map(CompletableFuture::join).toList();
     failIfAllRejected(finalResults);
-    encoder.count(finalResults);
-    return encoder.response(finalResults);
+    encoder.recordMetrics(finalResults);
+    return encoder.encodeResponse(finalResults);
   }
 
-  private EncodedMessage confirmedResponse(
+  private EncodedMessage reuseOrRebuildResponse(
       EncodedMessage response,
       List<GroupCommitResult> provisionalResults,
       List<CompletableFuture<GroupCommitResult>> resultFutures) {
@@ -119,8 +128,8 @@ public final class CommitHandler {
       finalResults.add(result);
     }
     failIfAllRejected(finalResults);
-    encoder.count(finalResults);
-    return provisionalResultsCorrect ? response : encoder.response(finalResults);
+    encoder.recordMetrics(finalResults);
+    return provisionalResultsCorrect ? response : encoder.encodeResponse(finalResults);
   }
 
   private CommitRequest request(CommitBatches.Batch batch) {
@@ -134,17 +143,17 @@ public final class CommitHandler {
         ChangeCause.COMMIT);
   }
 
-  private CompletableFuture<GroupCommitResult> durable(
+  private CompletableFuture<GroupCommitResult> resultWhenDurable(
       CommitBatches.Batch batch, CommitReply reply) {
     return reply
         .durable()
         .handle(
             (done, failure) ->
-                failure == null ? GroupCommitResult.of(reply) : rejected(batch, failure))
+                failure == null ? GroupCommitResult.of(reply) : rejectedResult(batch, failure))
         .toCompletableFuture();
   }
 
-  private GroupCommitResult rejected(CommitBatches.Batch batch, Throwable failure) {
+  private GroupCommitResult rejectedResult(CommitBatches.Batch batch, Throwable failure) {
     WhenceException rejection = toClientError(batch, failure);
     Optional<Group> currentGroup =
         SKIP_READ_BACK.contains(rejection.reason()) ? Optional.empty() : readBack(batch.group());
@@ -158,7 +167,7 @@ public final class CommitHandler {
    */
   private Optional<Group> readBack(String group) {
     try {
-      return groups.group(group);
+      return groupOffsets.group(group);
     } catch (RuntimeException e) {
       LOG.debugf(e, "cannot read group after a rejected commit: group=%s", group);
       return Optional.empty();
@@ -175,11 +184,14 @@ public final class CommitHandler {
     return CallErrors.internal();
   }
 
-  /** Fails the whole call if every group was rejected, so that clients can use the gRPC status to decide whether to retry. */
+  /**
+   * Fails the whole call if every group was rejected, so that clients can use the gRPC status to
+   * decide whether to retry.
+   */
   private void failIfAllRejected(List<GroupCommitResult> results) {
     WhenceException firstRejection = results.get(0).rejection();
     if (firstRejection != null && results.stream().allMatch(GroupCommitResult::isRejected)) {
-      encoder.count(results);
+      encoder.recordMetrics(results);
       throw firstRejection;
     }
   }

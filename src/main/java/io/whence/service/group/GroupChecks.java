@@ -23,14 +23,14 @@ final class GroupChecks {
 
   /** Rejects an empty list, malformed queries and too many partitions. */
   static void requireQueries(List<GroupQuery> queries, String source, CallScope scope) {
-    QueryChecks.requireSome(queries, "queries");
+    QueryChecks.requireNonEmpty(queries, "queries");
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < queries.size(); i++) {
       GroupQuery query = queries.get(i);
       FieldPath field = FieldPath.of("queries", i);
       requireStoredGroup(query.getGroup(), field.child("group"), source, scope);
       if (query.getTopicsCount() == 0) {
-        budget.take(1, field);
+        budget.add(1, field);
       }
       for (int j = 0; j < query.getTopicsCount(); j++) {
         requireTopic(query.getTopics(j), field.child("topics", j), budget);
@@ -39,7 +39,9 @@ final class GroupChecks {
   }
 
   /**
-   * Validates the ID of a group that is to be read or deleted. An empty ID is allowed, because Kafka brokers can store offsets under it. The exception is the embedded source (Whence's own log storage), which requires a non-empty ID.
+   * Validates the ID of a group that is to be read or deleted. An empty ID is allowed, because
+   * Kafka brokers can store offsets under it. The exception is the embedded source (Whence's own
+   * log storage), which requires a non-empty ID.
    */
   static void requireStoredGroup(String group, FieldPath field, String source, CallScope scope) {
     if (!group.isEmpty() || scope.source(source).kind() == SourceKind.EMBEDDED) {
@@ -55,7 +57,8 @@ final class GroupChecks {
   }
 
   /**
-   * Rejects a name that is too long for a string in the Kafka protocol. Serializing such a name would throw an exception that terminates the I/O thread of the shared AdminClient.
+   * Rejects a name that is too long for a string in the Kafka protocol. Serializing such a name
+   * would throw an exception that terminates the I/O thread of the shared AdminClient.
    */
   static void requireKafkaString(String name, FieldPath field) {
     if (name.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {
@@ -69,10 +72,12 @@ final class GroupChecks {
     QueryChecks.requireTopic(topic.getTopic(), field);
     QueryChecks.requirePartitions(topic.getPartitionsList(), field);
     // A topic without a partition list yields at least one result, even if it does not exist.
-    budget.take(Math.max(1, topic.getPartitionsCount()), field);
+    budget.add(Math.max(1, topic.getPartitionsCount()), field);
   }
 
-  /** Validates the length of the writer name, which identifies the client that commits an offset. */
+  /**
+   * Validates the length of the writer name, which identifies the client that commits an offset.
+   */
   static void requireWriter(String writer) {
     requireMaxLength(writer, MAX_WRITER_CHARS, FieldPath.of("writer"));
   }

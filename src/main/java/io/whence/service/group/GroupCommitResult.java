@@ -27,7 +27,10 @@ record GroupCommitResult(
     return new GroupCommitResult(reply.results(), reply.replayed(), null);
   }
 
-  /** Creates a result in which every commit entry has failed and reports the offset that is still committed. */
+  /**
+   * Creates a result in which every commit entry has failed and reports the offset that is still
+   * committed.
+   */
   static GroupCommitResult rejected(
       List<CommitEntry> entries, Optional<Group> current, WhenceException rejection) {
     List<CommitResult> results = new ArrayList<>(entries.size());

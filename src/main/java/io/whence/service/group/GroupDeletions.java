@@ -43,7 +43,7 @@ public final class GroupDeletions {
     String group = request.getGroup();
     scope
         .access()
-        .requireOffsets(
+        .requireGroupAndTopics(
             source.name(), group, request.getTopicsList().stream().map(TopicPartitions::getTopic));
     return groups
         .fetch(List.of(group), scope.brokerWait())
@@ -59,14 +59,17 @@ public final class GroupDeletions {
   private static void check(DeleteOffsetRequest request, CallScope scope) {
     GroupChecks.requireStoredGroup(
         request.getGroup(), FieldPath.of("group"), request.getSource(), scope);
-    QueryChecks.requireSome(request.getTopicsList(), "topics");
+    QueryChecks.requireNonEmpty(request.getTopicsList(), "topics");
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < request.getTopicsCount(); i++) {
       GroupChecks.requireTopic(request.getTopics(i), FieldPath.of("topics", i), budget);
     }
   }
 
-  /** Returns the partitions whose offsets are to be deleted, in request order and without duplicates. */
+  /**
+   * Returns the partitions whose offsets are to be deleted, in request order and without
+   * duplicates.
+   */
   private static Set<TopicPartition> partitions(
       DeleteOffsetRequest request, Optional<Group> group) {
     Map<String, List<Integer>> committed =
@@ -77,7 +80,8 @@ public final class GroupDeletions {
           topic.getPartitionsCount() > 0
               ? topic.getPartitionsList()
               : committed.getOrDefault(topic.getTopic(), List.of());
-      partitionNumbers.forEach(partition -> partitions.add(new TopicPartition(topic.getTopic(), partition)));
+      partitionNumbers.forEach(
+          partition -> partitions.add(new TopicPartition(topic.getTopic(), partition)));
     }
     return partitions;
   }

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 public final class GroupListing {
   private static final int DEFAULT_PAGE_SIZE = 1000;
   private static final int MAX_PAGE_SIZE = 10_000;
-  private static final int SHOWN_TOPICS = 100;
+  private static final int MAX_TOPICS_PER_SUMMARY = 100;
   private static final Comparator<Group> BY_NAME = Comparator.comparing(Group::name);
 
   private GroupListing() {}
 
   public static Uni<ListGroupsResponse> list(ListGroupsRequest request, CallScope scope) {
     int size = request.hasPageSize() ? request.getPageSize() : DEFAULT_PAGE_SIZE;
-    QueryChecks.requireBetween1And(MAX_PAGE_SIZE, size, FieldPath.of("page_size"));
+    QueryChecks.requirePositiveAtMost(MAX_PAGE_SIZE, size, FieldPath.of("page_size"));
     PageToken pageToken =
         request.getPageToken().isEmpty()
             ? null
@@ -48,7 +48,7 @@ public final class GroupListing {
               ListGroupsResponse response = response(page, size, source, scope);
               return request.getIncludeMembers()
                   ? withMembers(response, page, source, scope)
-                  : Uni.createFrom().item(withoutStreamsKind(response));
+                  : Uni.createFrom().item(reportStreamsGroupsAsConsumerGroups(response));
             });
   }
 
@@ -56,8 +56,12 @@ public final class GroupListing {
     return groups.stream().filter(group -> kind(group) != GroupKind.GROUP_KIND_SHARE).toList();
   }
 
-  /** Reports Kafka Streams groups as consumer groups. Older clients, which do not set {@code include_members}, do not know the Streams group kind. */
-  private static ListGroupsResponse withoutStreamsKind(ListGroupsResponse response) {
+  /**
+   * Reports Kafka Streams groups as consumer groups. Older clients, which do not set {@code
+   * include_members}, do not know the Streams group kind.
+   */
+  private static ListGroupsResponse reportStreamsGroupsAsConsumerGroups(
+      ListGroupsResponse response) {
     ListGroupsResponse.Builder result = response.toBuilder();
     for (int i = 0; i < response.getGroupsCount(); i++) {
       if (response.getGroups(i).getKind() == GroupKind.GROUP_KIND_STREAMS) {
@@ -101,10 +105,11 @@ public final class GroupListing {
   /**
    * Returns the next {@code size} groups in name order, without sorting the groups of later pages.
    */
-  private static List<Group> page(Collection<Group> groups, @Nullable PageToken pageToken, int size) {
+  private static List<Group> page(
+      Collection<Group> groups, @Nullable PageToken pageToken, int size) {
     PriorityQueue<Group> smallestByName = new PriorityQueue<>(BY_NAME.reversed());
     for (Group group : groups) {
-      if (pageToken == null || group.name().compareTo(pageToken.lastName()) > 0) {
+      if (pageToken == null || group.name().compareTo(pageToken.lastItemName()) > 0) {
         smallestByName.add(group);
         if (smallestByName.size() > size) {
           smallestByName.remove();
@@ -123,12 +128,13 @@ public final class GroupListing {
             .setGroup(group.name())
             .setKind(kind(group))
             .setOffsetCount(group.offsetCount())
-            .addAllTopics(topics.subList(0, Math.min(SHOWN_TOPICS, topics.size())));
-    group.forEach((topic, partition, offset) -> addTimes(summary, group, offset, groups));
+            .addAllTopics(topics.subList(0, Math.min(MAX_TOPICS_PER_SUMMARY, topics.size())));
+    group.forEach(
+        (topic, partition, offset) -> updateCommitAndExpiryTimes(summary, group, offset, groups));
     return summary.build();
   }
 
-  private static void addTimes(
+  private static void updateCommitAndExpiryTimes(
       GroupSummary.Builder summary, Group group, CommittedOffset offset, GroupOffsets groups) {
     boolean hasCommitTime = offset.commitTimeMs() >= 0;
     if (hasCommitTime

@@ -23,7 +23,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogView;
 import io.whence.service.call.CallScope;
-import io.whence.service.request.ClockFields;
+import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -51,7 +51,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Handles GetGroupLag, which compares the committed offsets of consumer groups with the partitions' logs. A failure in one group does not affect the others. Thread-safe. */
+/**
+ * Handles GetGroupLag, which compares the committed offsets of consumer groups with the partitions'
+ * logs. A failure in one group does not affect the others. Thread-safe.
+ */
 public final class LagHandler {
   private final LagMonitors monitors;
 
@@ -82,7 +85,11 @@ public final class LagHandler {
                     .chain(
                         fetched ->
                             measure(
-                                request, scope, source, options, new Groups(fetched, described))))
+                                request,
+                                scope,
+                                source,
+                                options,
+                                new GroupOffsetsAndMembers(fetched, described))))
         .chain(new ShareGroupLag(request, scope)::addTo);
   }
 
@@ -91,7 +98,7 @@ public final class LagHandler {
       CallScope scope,
       LogSource source,
       LookupOptions options,
-      Groups groups) {
+      GroupOffsetsAndMembers groups) {
     LagMonitor monitor = monitors.of(source.name());
     long readAtMs = monitor.nowMs();
     Set<String> topics =
@@ -106,12 +113,12 @@ public final class LagHandler {
   }
 
   /** The offsets and members of a call's groups. */
-  private static final class Groups {
+  private static final class GroupOffsetsAndMembers {
     private final FetchedGroups offsets;
     private final DescribedGroups described;
     private final Map<String, LagMembers> members = new HashMap<>();
 
-    Groups(FetchedGroups offsets, DescribedGroups described) {
+    GroupOffsetsAndMembers(FetchedGroups offsets, DescribedGroups described) {
       this.offsets = offsets;
       this.described = described;
     }
@@ -121,9 +128,12 @@ public final class LagHandler {
     }
   }
 
-  /** One query with its group's committed offsets and the partitions that it selects, or with the error from reading the group. */
+  /**
+   * One query with its group's committed offsets and the partitions that it selects, or with the
+   * error from reading the group.
+   */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private record Selection(
+  private record ExpandedQuery(
       GroupQuery query,
       Optional<Group> group,
       LagMembers members,
@@ -136,12 +146,17 @@ public final class LagHandler {
     boolean coversAllPartitions(String topic) {
       return query.getTopicsCount() == 0
           || query.getTopicsList().stream()
-              .anyMatch(requested -> requested.getTopic().equals(topic) && requested.getPartitionsCount() == 0);
+              .anyMatch(
+                  requested ->
+                      requested.getTopic().equals(topic) && requested.getPartitionsCount() == 0);
     }
 
     List<Lookup> lookups() {
       return partitions.stream()
-          .map(partition -> new Lookup(partition, group.flatMap(fetchedGroup -> fetchedGroup.offset(partition))))
+          .map(
+              partition ->
+                  new Lookup(
+                      partition, group.flatMap(fetchedGroup -> fetchedGroup.offset(partition))))
           .toList();
     }
   }
@@ -149,7 +164,7 @@ public final class LagHandler {
   private record Lookup(TopicPartition partition, Optional<CommittedOffset> committed) {}
 
   /** A partition's lag and its protobuf form, which includes any error. */
-  private record Row(PartitionLag lag, io.whence.v1.PartitionLag message) {}
+  private record PartitionLagResult(PartitionLag lag, io.whence.v1.PartitionLag message) {}
 
   /** The state of one GetGroupLag call. */
   private static final class Call {
@@ -175,22 +190,24 @@ public final class LagHandler {
     }
 
     /**
-     * Selects the partitions of each query, and enforces the partition limit before any lookup. The committed offsets of all groups are read before any log is read. Logs only grow, so this order prevents a valid committed offset from appearing to be beyond the log end.
+     * Selects the partitions of each query, and enforces the partition limit before any lookup. The
+     * committed offsets of all groups are read before any log is read. Logs only grow, so this
+     * order prevents a valid committed offset from appearing to be beyond the log end.
      */
-    List<Selection> select(List<GroupQuery> queries, Groups groups) {
+    List<ExpandedQuery> select(List<GroupQuery> queries, GroupOffsetsAndMembers groups) {
       LagPartitions partitions = new LagPartitions(logs, budget);
-      List<Selection> selected = new ArrayList<>(queries.size());
+      List<ExpandedQuery> selected = new ArrayList<>(queries.size());
       for (int i = 0; i < queries.size(); i++) {
         GroupQuery query = queries.get(i);
         scope.cancellation().check();
         FieldPath field = FieldPath.of("queries", i);
         selected.add(
-            PartitionGuard.group(
+            PartitionGuard.isolateGroup(
                 scope,
                 query.getGroup(),
                 () -> select(query, groups, partitions, field),
                 error ->
-                    new Selection(
+                    new ExpandedQuery(
                         query,
                         Optional.empty(),
                         groups.members(query.getGroup()),
@@ -201,29 +218,31 @@ public final class LagHandler {
     }
 
     /**
-     * Builds the response. First waits for each of Whence's local replicas to catch up with the partition leader, because a replica may not have reached the committed offset yet.
+     * Builds the response. First waits for each of Whence's local replicas to catch up with the
+     * partition leader, because a replica may not have reached the committed offset yet.
      */
-    Uni<GetGroupLagResponse> respond(List<Selection> selected) {
+    Uni<GetGroupLagResponse> respond(List<ExpandedQuery> selected) {
       List<Lookup> keys = selected.stream().flatMap(query -> query.lookups().stream()).toList();
       return lookups
-          .run(keys, Lookup::partition, FreshnessRule.always(), this::lag)
+          .run(keys, Lookup::partition, FreshnessRule.always(), this::computeLag)
           .map(rows -> response(selected, rows::of));
     }
 
-    private GetGroupLagResponse response(List<Selection> selected, Function<Lookup, Row> lags) {
+    private GetGroupLagResponse response(
+        List<ExpandedQuery> selected, Function<Lookup, PartitionLagResult> lags) {
       GetGroupLagResponse.Builder response =
           GetGroupLagResponse.newBuilder()
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
       selected.forEach(query -> response.addResults(result(query, lags)));
       response.putAllEventTimes(
-          ClockFields.of(
+          EventTimeFields.of(
               logs.source(),
               response.getResultsList().stream()
                   .flatMap(group -> group.getPartitionsList().stream())
                   .filter(Call::isTopicServed)
                   .map(row -> row.getTopic())));
-      report();
+      reportMetrics();
       return response.build();
     }
 
@@ -233,16 +252,19 @@ public final class LagHandler {
           && row.getError().getReason() != io.whence.v1.ErrorReason.ERROR_REASON_UNKNOWN_TOPIC;
     }
 
-    private Selection select(
-        GroupQuery query, Groups groups, LagPartitions partitions, FieldPath field) {
+    private ExpandedQuery select(
+        GroupQuery query,
+        GroupOffsetsAndMembers groups,
+        LagPartitions partitions,
+        FieldPath field) {
       Optional<Group> group =
           groups.offsets.group(query.getGroup()).filter(fetchedGroup -> !fetchedGroup.isEmpty());
       LagMembers members = groups.members(query.getGroup());
-      return new Selection(
+      return new ExpandedQuery(
           query, group, members, partitions.of(query, group, members, field), null);
     }
 
-    GroupLag result(Selection selected, Function<Lookup, Row> lags) {
+    GroupLag result(ExpandedQuery selected, Function<Lookup, PartitionLagResult> lags) {
       PartitionError error = selected.error();
       if (error != null) {
         statusCounts.merge(LagStatus.FAILED, 1L, Long::sum);
@@ -256,7 +278,7 @@ public final class LagHandler {
       Set<TopicPartition> counted = new HashSet<>();
       for (Lookup lookup : selected.lookups()) {
         TopicPartition partition = lookup.partition();
-        Row row = row(lookup, lags);
+        PartitionLagResult row = lagOrError(lookup, lags);
         statusCounts.merge(row.lag().status(), 1L, Long::sum);
         LagForecast forecast = measurement.forecast(selected.name(), partition, row.lag());
         var message = row.message().toBuilder();
@@ -278,9 +300,12 @@ public final class LagHandler {
 
     /**
      * Records a topic's total lag in the lag history, and adds that history to the result if
-     * requested. History is returned only for topics that appear in the group's fetched offsets. This enforces access control, because the fetched offsets omit the topics that the caller may not access.
+     * requested. History is returned only for topics that appear in the group's fetched offsets.
+     * This enforces access control, because the fetched offsets omit the topics that the caller may
+     * not access.
      */
-    private void addHistory(Selection selected, String topic, LagSum sum, GroupLag.Builder result) {
+    private void addHistory(
+        ExpandedQuery selected, String topic, LagSum sum, GroupLag.Builder result) {
       if (selected.coversAllPartitions(topic)) {
         measurement.addToHistory(selected.name(), topic, sum);
       }
@@ -290,7 +315,8 @@ public final class LagHandler {
       }
     }
 
-    private Row row(Lookup lookup, Function<Lookup, Row> lags) {
+    private PartitionLagResult lagOrError(
+        Lookup lookup, Function<Lookup, PartitionLagResult> lags) {
       TopicPartition partition = lookup.partition();
       return PartitionGuard.isolate(
           scope,
@@ -299,11 +325,12 @@ public final class LagHandler {
           () -> lags.apply(lookup),
           (PartitionError error) -> {
             PartitionLag lag = PartitionLag.none(LagStatus.FAILED, lookup.committed());
-            return new Row(lag, LagProtos.partition(partition, lag).setError(error).build());
+            return new PartitionLagResult(
+                lag, LagProtos.partition(partition, lag).setError(error).build());
           });
     }
 
-    private Row lag(Lookup lookup, PartitionAccess access) {
+    private PartitionLagResult computeLag(Lookup lookup, PartitionAccess access) {
       TopicPartition partition = lookup.partition();
       Optional<CommittedOffset> committed = lookup.committed();
       LogView log;
@@ -311,16 +338,18 @@ public final class LagHandler {
         log = access.view();
         var unused = logs.source().topic(partition.topic()); // Throws if the topic was deleted.
       } catch (WhenceException e) {
-        PartitionLag lagWithoutLog = PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
-        return new Row(lagWithoutLog, LagProtos.partition(partition, lagWithoutLog).build());
+        PartitionLag lagWithoutLog =
+            PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
+        return new PartitionLagResult(
+            lagWithoutLog, LagProtos.partition(partition, lagWithoutLog).build());
       }
       PartitionLag lag = measurement.lag(partition.topic(), committed, log, scope.serverTimeMs());
-      if (lag.recordsError() != null && !lag.lacksReadAcl()) {
-        throw lag.recordsError();
+      if (lag.fetchError() != null && !lag.lacksReadAcl()) {
+        throw lag.fetchError();
       }
       var message = LagProtos.partition(partition, lag);
       Protos.setAge(access.compactionCheckAgeMs(), message::setCompactionCheckAgeMs);
-      return new Row(lag, message.build());
+      return new PartitionLagResult(lag, message.build());
     }
 
     private LagStatus statusWithoutLog(
@@ -331,20 +360,21 @@ public final class LagHandler {
       return switch (failure.reason()) {
         case UNKNOWN_TOPIC -> LagStatus.UNKNOWN_TOPIC;
         case UNKNOWN_PARTITION ->
-            isStale(partition, committed)
+            isOffsetFromDeletedTopic(partition, committed)
                 ? LagStatus.STALE_TOPIC // The topic was recreated with fewer partitions.
                 : LagStatus.UNKNOWN_PARTITION;
         default -> throw failure;
       };
     }
 
-    private boolean isStale(TopicPartition partition, Optional<CommittedOffset> committed) {
+    private boolean isOffsetFromDeletedTopic(
+        TopicPartition partition, Optional<CommittedOffset> committed) {
       Optional<TopicId> currentTopicId = logs.source().topic(partition.topic()).topicId();
       return committed.filter(offset -> offset.isStaleFor(currentTopicId)).isPresent();
     }
 
-    void report() {
-      scope.listener().onPartitions(scope.rpc(), budget.taken());
+    void reportMetrics() {
+      scope.listener().onPartitions(scope.rpc(), budget.total());
       statusCounts.forEach(
           (status, count) ->
               scope

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Adds a group's membership information to a lag response. If the group could not be described, adds the error instead. Immutable. */
+/**
+ * Adds a group's membership information to a lag response. If the group could not be described,
+ * adds the error instead. Immutable.
+ */
 final class LagMembers {
   private final @Nullable Membership membership;
   private final @Nullable WhenceException failure;
@@ -33,7 +36,8 @@ final class LagMembers {
   }
 
   /**
-   * Returns the topics that are assigned to the group's members. Returns an empty list for a share group, because share groups never commit offsets.
+   * Returns the topics that are assigned to the group's members. Returns an empty list for a share
+   * group, because share groups never commit offsets.
    */
   List<String> topics() {
     return isShareGroup()

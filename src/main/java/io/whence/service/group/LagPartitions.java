@@ -21,7 +21,8 @@ import java.util.function.Function;
 
 /**
  * Expands lag queries to partitions. A topic without a partition list expands to all its current
- * partitions, plus any partition that no longer exists but still has a committed offset. Not thread-safe.
+ * partitions, plus any partition that no longer exists but still has a committed offset. Not
+ * thread-safe.
  */
 final class LagPartitions {
   private final PartitionReads logs;
@@ -64,7 +65,7 @@ final class LagPartitions {
       Set<String> topics = new TreeSet<>(members.topics());
       group.map(Group::topics).ifPresent(topics::addAll);
       for (String topic : topics) {
-        addAll(topic, committed.getOrDefault(topic, List.of()), partitions, field);
+        addAllPartitionsOfTopic(topic, committed.getOrDefault(topic, List.of()), partitions, field);
       }
       return partitions;
     }
@@ -72,27 +73,28 @@ final class LagPartitions {
       TopicPartitions topic = query.getTopics(i);
       FieldPath topicField = field.child("topics", i);
       if (topic.getPartitionsCount() == 0) {
-        addAll(
+        addAllPartitionsOfTopic(
             topic.getTopic(),
             committed.getOrDefault(topic.getTopic(), List.of()),
             partitions,
             topicField);
       } else {
-        budget.take(topic.getPartitionsCount(), topicField);
+        budget.add(topic.getPartitionsCount(), topicField);
         topic.getPartitionsList().forEach(p -> add(topic.getTopic(), p, partitions));
       }
     }
     return partitions;
   }
 
-  private void addAll(
+  private void addAllPartitionsOfTopic(
       String topic, List<Integer> committed, List<TopicPartition> partitions, FieldPath field) {
     int count = partitionCount(topic);
     List<Integer> deletedPartitions =
         committed.stream().filter(partition -> partition >= count).toList();
-    // If the topic is unknown and has no committed offsets, use partition 0 as a placeholder, so that the response has a result in which to report the unknown topic.
+    // If the topic is unknown and has no committed offsets, use partition 0 as a placeholder, so
+    // that the response has a result in which to report the unknown topic.
     int resultCount = count == 0 && deletedPartitions.isEmpty() ? 1 : count;
-    budget.take(resultCount + deletedPartitions.size(), field);
+    budget.add(resultCount + deletedPartitions.size(), field);
     for (int partition = 0; partition < resultCount; partition++) {
       add(topic, partition, partitions);
     }

@@ -14,7 +14,10 @@ import io.whence.v1.PartitionLag;
 import io.whence.v1.TopicLagHistory;
 import java.util.List;
 
-/** Converts consumer lag to protobuf messages. In these messages, "staleness" means time lag: the age of the next unread record. */
+/**
+ * Converts consumer lag to protobuf messages. In these messages, "staleness" means time lag: the
+ * age of the next unread record.
+ */
 final class LagProtos {
   private LagProtos() {}
 
@@ -32,12 +35,12 @@ final class LagProtos {
     lag.offsetLag().ifPresent(result::setOffsetLag);
     lag.recordLag().ifPresent(result::setRecordLag);
     lag.nextUnread().map(Protos::record).ifPresent(result::setNextUnread);
-    lag.stalenessMs().ifPresent(result::setStalenessMs);
+    lag.timeLagMs().ifPresent(result::setStalenessMs);
     lag.spanMs().ifPresent(result::setSpanMs);
     lag.lostOffsets().ifPresent(result::setLostOffsets);
     lag.aheadBy().ifPresent(result::setAheadBy);
     lag.backlogOffsets().ifPresent(result::setBacklogOffsets);
-    WhenceException recordsError = lag.recordsError();
+    WhenceException recordsError = lag.fetchError();
     if (recordsError != null) {
       result.setRecordsError(CallErrors.partitionError(recordsError));
     }
@@ -66,8 +69,8 @@ final class LagProtos {
     for (LagHistory.Sample sample : samples) {
       LagSample.Builder point =
           LagSample.newBuilder().setTimeMs(sample.timeMs()).setOffsetLag(sample.offsetLag());
-      if (sample.stalenessMs() >= 0) {
-        point.setMaxStalenessMs(sample.stalenessMs());
+      if (sample.timeLagMs() >= 0) {
+        point.setMaxStalenessMs(sample.timeLagMs());
       }
       history.addSamples(point);
     }
@@ -75,7 +78,10 @@ final class LagProtos {
   }
 
   /**
-   * Converts a group's total lag. The total is incomplete if the request's scan limit prevented counting the records of some partitions. Older clients check only {@code partitions_failed} to detect an incomplete total, so those partitions are also added to that field, unless the client accepts inexact results ({@code allowBounded}).
+   * Converts a group's total lag. The total is incomplete if the request's scan limit prevented
+   * counting the records of some partitions. Older clients check only {@code partitions_failed} to
+   * detect an incomplete total, so those partitions are also added to that field, unless the client
+   * accepts inexact results ({@code allowBounded}).
    */
   static LagSum sum(io.whence.commit.lag.LagSum sum, boolean allowBounded) {
     LagSum.Builder result =
@@ -87,14 +93,14 @@ final class LagProtos {
             .setPartitionsStale(sum.partitionsStale())
             .setPartitionsBelowStart(sum.partitionsBelowStart())
             .setPartitionsAheadOfEnd(sum.partitionsAheadOfEnd())
-            .setPartitionsUncounted(sum.partitionsUncounted())
+            .setPartitionsUncounted(sum.partitionsWithoutRecordLag())
             .setPartitionsUnreadable(sum.partitionsUnreadable())
             .setPartitionsUncommitted(sum.partitionsUncommitted())
-            .setUncommittedBacklogOffsets(sum.uncommittedOffsets())
+            .setUncommittedBacklogOffsets(sum.uncommittedBacklog())
             .setTrend(trend(sum.forecast()))
             .setPartitionsFailed(
-                sum.partitionsFailed() + (allowBounded ? 0 : sum.partitionsUncounted()));
-    sum.maxStalenessMs().ifPresent(result::setMaxStalenessMs);
+                sum.partitionsFailed() + (allowBounded ? 0 : sum.partitionsWithoutRecordLag()));
+    sum.maxTimeLagMs().ifPresent(result::setMaxStalenessMs);
     sum.maxSpanMs().ifPresent(result::setMaxSpanMs);
     sum.forecast().catchUpMs().ifPresent(result::setCatchUpMs);
     sum.forecast().retentionMarginMs().ifPresent(result::setRetentionMarginMs);

@@ -28,7 +28,7 @@ final class MembershipProtos {
                   summary
                       .setState(state(membership.state()))
                       .addAllMembers(members(membership))
-                      .addAllUnsubscribedTopics(membership.unsubscribed(group.topics())));
+                      .addAllUnsubscribedTopics(membership.unsubscribedTopics(group.topics())));
     } catch (WhenceException e) {
       summary.setMembersError(CallErrors.partitionError(e));
     }

@@ -26,7 +26,9 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Converts committed offsets to the protobuf results of a FetchOffset call, including each offset's status, expiry time and change history. Topic metadata is cached for the duration of the call. Not thread-safe.
+ * Converts committed offsets to the protobuf results of a FetchOffset call, including each offset's
+ * status, expiry time and change history. Topic metadata is cached for the duration of the call.
+ * Not thread-safe.
  */
 final class OffsetProtos {
   private static final String STATUS_PREFIX = "OFFSET_STATUS_";
@@ -35,19 +37,23 @@ final class OffsetProtos {
   private final LogSource source;
   private final GroupOffsets groups;
   private final int history;
-  private final EpochEnds epochEnds;
+  private final EpochEndOffsets epochEnds;
   private final Map<String, Optional<TopicInfo>> topics = new HashMap<>();
   private final Map<String, Function<TopicPartition, List<io.whence.commit.OffsetChange>>>
       histories = new HashMap<>();
-  private final EnumMap<OffsetStatus, Integer> counts = new EnumMap<>(OffsetStatus.class);
+  private final EnumMap<OffsetStatus, Integer> statusCounts = new EnumMap<>(OffsetStatus.class);
 
   /** Creates a converter that returns up to {@code maxChanges} history entries per offset. */
   OffsetProtos(CallScope scope, LogSource source, GroupOffsets groups, int maxChanges) {
-    this(scope, source, groups, maxChanges, EpochEnds.local(source));
+    this(scope, source, groups, maxChanges, EpochEndOffsets.local(source));
   }
 
   OffsetProtos(
-      CallScope scope, LogSource source, GroupOffsets groups, int maxChanges, EpochEnds epochEnds) {
+      CallScope scope,
+      LogSource source,
+      GroupOffsets groups,
+      int maxChanges,
+      EpochEndOffsets epochEnds) {
     this.epochEnds = epochEnds;
     this.scope = scope;
     this.source = source;
@@ -74,21 +80,21 @@ final class OffsetProtos {
             partition,
             () -> describe(group, topic, partition),
             error ->
-                start(topic, partition)
+                resultBuilder(topic, partition)
                     .setStatus(OffsetStatus.OFFSET_STATUS_FAILED)
                     .setError(error)
                     .build());
-    counts.merge(result.getStatus(), 1, Integer::sum);
+    statusCounts.merge(result.getStatus(), 1, Integer::sum);
     return result;
   }
 
   /** Counts a group that could not be read as one failed result in the metrics. */
-  void countFailed() {
-    counts.merge(OffsetStatus.OFFSET_STATUS_FAILED, 1, Integer::sum);
+  void countFailedGroup() {
+    statusCounts.merge(OffsetStatus.OFFSET_STATUS_FAILED, 1, Integer::sum);
   }
 
-  void report() {
-    counts.forEach(
+  void reportMetrics() {
+    statusCounts.forEach(
         (status, count) ->
             scope
                 .listener()
@@ -102,7 +108,7 @@ final class OffsetProtos {
   private OffsetResult describe(Group group, String topic, int partition) {
     Optional<CommittedOffset> committed = group.offset(topic, partition);
     OffsetResult.Builder result =
-        start(topic, partition).setStatus(status(topic, partition, committed));
+        resultBuilder(topic, partition).setStatus(status(topic, partition, committed));
     if (committed.isPresent() && result.getStatus() == OffsetStatus.OFFSET_STATUS_CURRENT) {
       truncatedAt(new TopicPartition(topic, partition), committed.get())
           .ifPresent(
@@ -118,14 +124,17 @@ final class OffsetProtos {
     return result.build();
   }
 
-  /** Returns the offset at which the log was truncated, if the end offset of the commit's leader epoch shows that the log was truncated below the committed offset. */
+  /**
+   * Returns the offset at which the log was truncated, if the end offset of the commit's leader
+   * epoch shows that the log was truncated below the committed offset.
+   */
   private OptionalLong truncatedAt(TopicPartition partition, CommittedOffset offset) {
     if (offset.leaderEpoch().isEmpty()) {
       return OptionalLong.empty();
     }
     OptionalLong end;
     try {
-      end = epochEnds.of(partition, offset.leaderEpoch().getAsInt());
+      end = epochEnds.endOffset(partition, offset.leaderEpoch().getAsInt());
     } catch (WhenceException e) {
       return OptionalLong.empty(); // An unavailable log must not fail the offset fetch.
     }
@@ -146,7 +155,8 @@ final class OffsetProtos {
   private OffsetStatus status(String name, int partition, Optional<CommittedOffset> committed) {
     Optional<TopicInfo> topic = topic(name);
     if (topic.isEmpty()) {
-      // The topic may exist in Kafka but be excluded by this source's topic filter. Kafka deletes committed offsets when their topic is deleted, so an offset of such a topic is still valid.
+      // The topic may exist in Kafka but be excluded by this source's topic filter. Kafka deletes
+      // committed offsets when their topic is deleted, so an offset of such a topic is still valid.
       return committed.isPresent() && ExcludedTopic.find(source, name).isPresent()
           ? OffsetStatus.OFFSET_STATUS_CURRENT
           : OffsetStatus.OFFSET_STATUS_UNKNOWN_TOPIC;
@@ -163,10 +173,10 @@ final class OffsetProtos {
   }
 
   private Optional<TopicInfo> topic(String topic) {
-    return topics.computeIfAbsent(topic, this::lookUp);
+    return topics.computeIfAbsent(topic, this::lookUpTopic);
   }
 
-  private Optional<TopicInfo> lookUp(String topic) {
+  private Optional<TopicInfo> lookUpTopic(String topic) {
     try {
       return Optional.of(source.topic(topic));
     } catch (WhenceException e) {
@@ -195,7 +205,7 @@ final class OffsetProtos {
         OffsetChange.newBuilder()
             .setChangedAtMs(change.changedAtMs())
             .setWriter(change.writer())
-            .setOffsetAfter(change.after())
+            .setOffsetAfter(change.newOffset())
             .setRequestId(change.requestId())
             .setCause(cause(change.cause()));
     change.offsetBefore().ifPresent(proto::setOffsetBefore);
@@ -210,7 +220,7 @@ final class OffsetProtos {
     };
   }
 
-  private static OffsetResult.Builder start(String topic, int partition) {
+  private static OffsetResult.Builder resultBuilder(String topic, int partition) {
     return OffsetResult.newBuilder().setTopic(topic).setPartition(partition);
   }
 }

@@ -17,7 +17,7 @@ import io.whence.model.WhenceException;
 import io.whence.remote.ScanLimits;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
-import io.whence.service.request.ClockFields;
+import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
@@ -35,7 +35,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Handles PlanReset, which computes and stores the new offsets for a consumer group without committing them. The handler reads the committed offsets before it reads the logs, so that a valid committed offset cannot appear to be beyond the log end. Thread-safe.
+ * Handles PlanReset, which computes and stores the new offsets for a consumer group without
+ * committing them. The handler reads the committed offsets before it reads the logs, so that a
+ * valid committed offset cannot appear to be beyond the log end. Thread-safe.
  */
 public final class PlanResetHandler {
   private final ResetPlanner planner;
@@ -58,7 +60,7 @@ public final class PlanResetHandler {
             target -> {
               LogSource source = scope.source(request.getSource());
               return ResetTargets.fetchGroup(source, request.getGroup(), scope)
-                  .call(group -> checkTopics(request, target, group, source, scope))
+                  .call(group -> refreshTopicMetadata(request, target, group, source, scope))
                   .map(
                       group ->
                           new ResetRequest(
@@ -69,13 +71,13 @@ public final class PlanResetHandler {
                               isolation))
                   .chain(
                       reset ->
-                          checkAndPlan(
+                          authorizeAndPlan(
                               reset, ResetPartitions.wholeTopics(request), source, limits, scope));
             });
   }
 
   /** Refreshes the topic metadata, so that the plan covers the partitions that currently exist. */
-  private static Uni<Void> checkTopics(
+  private static Uni<Void> refreshTopicMetadata(
       PlanResetRequest request,
       ResetTarget target,
       Group group,
@@ -94,10 +96,13 @@ public final class PlanResetHandler {
     return metadataRefresh.chain(
         () ->
             PartitionLookups.checkTopics(
-                sourceGroup.source(), MetadataCheck.CURRENT, originalTopicNames, scope.brokerWait()));
+                sourceGroup.source(),
+                MetadataCheck.CURRENT,
+                originalTopicNames,
+                scope.brokerWait()));
   }
 
-  private Uni<PlanResetResponse> checkAndPlan(
+  private Uni<PlanResetResponse> authorizeAndPlan(
       ResetRequest reset,
       Set<String> wholeTopics,
       LogSource source,
@@ -125,7 +130,7 @@ public final class PlanResetHandler {
             scope.brokerWait(),
             (partition, exception) -> reportInternalError(scope, partition, exception),
             PeerReplicas.pinned(scope.peers()))
-        .invoke(planned -> report(planned, scope))
+        .invoke(planned -> reportMetrics(planned, scope))
         .map(planned -> plans.store(source.name(), reset.group().name(), planned, wholeTopics))
         .call(
             new SharedPlans(plans, scope.groupOffsets(source).sharedState(), scope.brokerWait())
@@ -139,7 +144,7 @@ public final class PlanResetHandler {
     return CallErrors.internal();
   }
 
-  private static void report(List<PlannedReset> planned, CallScope scope) {
+  private static void reportMetrics(List<PlannedReset> planned, CallScope scope) {
     Map<PlanOutcome, Long> outcomeCounts = new EnumMap<>(PlanOutcome.class);
     planned.forEach(reset -> outcomeCounts.merge(reset.outcome(), 1L, Long::sum));
     scope.listener().onPartitions(scope.rpc(), planned.size());
@@ -165,7 +170,8 @@ public final class PlanResetHandler {
     }
     plan.partitions().forEach(reset -> response.addPartitions(PlanProtos.planned(reset)));
     response.putAllEventTimes(
-        ClockFields.of(source, response.getPartitionsList().stream().map(row -> row.getTopic())));
+        EventTimeFields.of(
+            source, response.getPartitionsList().stream().map(row -> row.getTopic())));
     return response.build();
   }
 }

@@ -39,7 +39,7 @@ final class ResetPartitions {
           "target.offsets already selects the partitions; omit topics");
     }
     if (hasExplicitOffsets) {
-      budget.take(
+      budget.add(
           request.getTarget().getOffsets().getOffsetsCount(),
           FieldPath.of("target").child("offsets"));
     }
@@ -79,11 +79,11 @@ final class ResetPartitions {
       return List.copyOf(explicit.offsets().keySet());
     }
     if (request.getTopicsCount() > 0) {
-      return named(request.getTopicsList(), source, budget(limits));
+      return requestedPartitions(request.getTopicsList(), source, budget(limits));
     }
     Group committed = referenceGroup(target, group);
     if (committed.isEmpty()) {
-      String name = BadRequests.shown(committed.name());
+      String name = BadRequests.truncateForDisplay(committed.name());
       throw WhenceException.of(
           ErrorReason.INVALID_ARGUMENT,
           "no such group: '"
@@ -98,11 +98,14 @@ final class ResetPartitions {
           "group",
           name);
     }
-    budget(limits).take(committed.offsetCount(), TOPICS);
+    budget(limits).add(committed.offsetCount(), TOPICS);
     return committed.partitions();
   }
 
-  /** Returns the group whose committed offsets determine the partitions when the request lists no topics: the group being copied, if any, and otherwise the group being reset. */
+  /**
+   * Returns the group whose committed offsets determine the partitions when the request lists no
+   * topics: the group being copied, if any, and otherwise the group being reset.
+   */
   private static Group referenceGroup(ResetTarget target, Group group) {
     if (target instanceof ResetTarget.OfGroup copyFrom) {
       return copyFrom.group();
@@ -114,39 +117,39 @@ final class ResetPartitions {
     return new PartitionBudget(limits.partitions(), "partitions");
   }
 
-  private static List<TopicPartition> named(
+  private static List<TopicPartition> requestedPartitions(
       List<TopicPartitions> topics, LogSource source, PartitionBudget budget) {
     Set<TopicPartition> partitions = new LinkedHashSet<>();
     for (int i = 0; i < topics.size(); i++) {
       TopicPartitions topic = topics.get(i);
       FieldPath field = FieldPath.of("topics", i);
-      List<Integer> numbers = numbers(topic, source);
-      budget.take(numbers.size(), field);
+      List<Integer> numbers = partitionNumbers(topic, source);
+      budget.add(numbers.size(), field);
       for (int number : numbers) {
         TopicPartition partition = new TopicPartition(topic.getTopic(), number);
         if (!partitions.add(partition)) {
-          throw duplicate(field, partition);
+          throw duplicatePartitionError(field, partition);
         }
       }
     }
     return new ArrayList<>(partitions);
   }
 
-  private static List<Integer> numbers(TopicPartitions topic, LogSource source) {
+  private static List<Integer> partitionNumbers(TopicPartitions topic, LogSource source) {
     if (topic.getPartitionsCount() > 0) {
       return topic.getPartitionsList();
     }
     return IntStream.range(0, source.topic(topic.getTopic()).partitionCount()).boxed().toList();
   }
 
-  static WhenceException duplicate(FieldPath field, TopicPartition partition) {
+  static WhenceException duplicatePartitionError(FieldPath field, TopicPartition partition) {
     return BadRequests.invalid(
         field,
         partition,
         "partition "
             + partition.partition()
             + " of topic '"
-            + BadRequests.shown(partition.topic())
+            + BadRequests.truncateForDisplay(partition.topic())
             + "' is listed twice; list each partition once");
   }
 }

@@ -19,15 +19,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Produces the warnings for a plan to reset a consumer group's offsets. It warns if the group has active members, its offsets may expire
- * early, it does not exist (its name may be misspelled), or the plan omits some partitions.
+ * Produces the warnings for a plan to reset a consumer group's offsets. It warns if the group has
+ * active members, its offsets may expire early, it does not exist (its name may be misspelled), or
+ * the plan omits some partitions.
  */
 final class ResetRisks {
   private ResetRisks() {}
 
   /**
-   * Returns a partial response that contains only the group-level warnings and flags. The caller merges this response into the plan. Rejects share
-   * groups.
+   * Returns a partial response that contains only the group-level warnings and flags. The caller
+   * merges this response into the plan. Rejects share groups.
    */
   static Uni<PlanResetResponse> check(ResetRequest reset, LogSource source, CallScope scope) {
     Group group = reset.group();
@@ -36,16 +37,17 @@ final class ResetRisks {
         .describe(List.of(group.name()), scope.brokerWait())
         .map(
             described ->
-                findings(group, described)
-                    .addAllWarnings(omissions(reset, source))
+                membershipWarnings(group, described)
+                    .addAllWarnings(skippedPartitionWarnings(reset, source))
                     .addAllWarnings(offsets.commitWarnings())
                     .build());
   }
 
   /**
-   * Returns warnings about the topics and partitions that a plan skips by default, when the request does not list any topics.
+   * Returns warnings about the topics and partitions that a plan skips by default, when the request
+   * does not list any topics.
    */
-  private static List<String> omissions(ResetRequest reset, LogSource source) {
+  private static List<String> skippedPartitionWarnings(ResetRequest reset, LogSource source) {
     if (reset.explicitPartitions()) {
       return List.of();
     }
@@ -78,7 +80,8 @@ final class ResetRisks {
   }
 
   /**
-   * Returns whether the reset target can be applied to a partition that has no committed offset. If it cannot, such a partition is skipped even when the request lists it.
+   * Returns whether the reset target can be applied to a partition that has no committed offset. If
+   * it cannot, such a partition is skipped even when the request lists it.
    */
   private static boolean resolvesWithoutOffset(ResetTarget target) {
     return !(target instanceof ResetTarget.ShiftBy
@@ -87,7 +90,10 @@ final class ResetRisks {
         || target instanceof ResetTarget.OfSourceGroup);
   }
 
-  /** Returns the topic's partition count, or 0 if the topic is unavailable. In that case the plan reports the error for each of the topic's partitions. */
+  /**
+   * Returns the topic's partition count, or 0 if the topic is unavailable. In that case the plan
+   * reports the error for each of the topic's partitions.
+   */
   private static int partitionCount(LogSource source, String topic) {
     try {
       return source.topic(topic).partitionCount();
@@ -96,7 +102,7 @@ final class ResetRisks {
     }
   }
 
-  static PlanResetResponse.Builder findings(Group group, DescribedGroups described) {
+  static PlanResetResponse.Builder membershipWarnings(Group group, DescribedGroups described) {
     PlanResetResponse.Builder plan = PlanResetResponse.newBuilder();
     Membership membership;
     try {
@@ -123,7 +129,8 @@ final class ResetRisks {
   }
 
   /**
-   * Derives a group's membership when there is no group coordinator to query, as for offsets that Whence stores itself. Such a group has no members, and exists only if it has committed offsets.
+   * Derives a group's membership when there is no group coordinator to query, as for offsets that
+   * Whence stores itself. Such a group has no members, and exists only if it has committed offsets.
    */
   private static Membership membershipFromOffsets(Group group) {
     return group.isEmpty()

@@ -21,33 +21,39 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Validates the target of a PlanReset request, which specifies where a group's offsets should move, and converts it from protobuf. */
+/**
+ * Validates the target of a PlanReset request, which specifies where a group's offsets should move,
+ * and converts it from protobuf.
+ */
 final class ResetTargets {
   private static final FieldPath TARGET = FieldPath.of("target");
 
   private ResetTargets() {}
 
-  /** Validates and converts the target. If the target copies another group's offsets, also fetches that group. */
+  /**
+   * Validates and converts the target. If the target copies another group's offsets, also fetches
+   * that group.
+   */
   static Uni<ResetTarget> of(PlanResetRequest request, TimePoints times, CallScope scope) {
     io.whence.v1.ResetTarget target = request.getTarget();
     return switch (target.getKindCase()) {
       case AT_OR_AFTER ->
-          item(
+          completedUni(
               new ResetTarget.AtOrAfter(
                   times.epochMs(target.getAtOrAfter(), Rounding.UP, TARGET.child("at_or_after"))));
-      case EARLIEST -> item(new ResetTarget.Earliest());
-      case LATEST -> item(new ResetTarget.Latest());
-      case MAX_TIMESTAMP -> item(new ResetTarget.MaxTimestamp());
-      case OFFSET -> item(offset(target.getOffset()));
-      case SHIFT_BY -> item(shift(target.getShiftBy()));
-      case CURRENT -> item(new ResetTarget.Current());
+      case EARLIEST -> completedUni(new ResetTarget.Earliest());
+      case LATEST -> completedUni(new ResetTarget.Latest());
+      case MAX_TIMESTAMP -> completedUni(new ResetTarget.MaxTimestamp());
+      case OFFSET -> completedUni(offset(target.getOffset()));
+      case SHIFT_BY -> completedUni(shift(target.getShiftBy()));
+      case CURRENT -> completedUni(new ResetTarget.Current());
       case GROUP -> {
         GroupChecks.requireGroup(target.getGroup(), TARGET.child("group"));
         yield fetchGroup(scope.source(request.getSource()), target.getGroup(), scope)
             .map(group -> new ResetTarget.OfGroup(requireOffsets(group, "target.group")));
       }
       case SOURCE_GROUP -> sourceGroup(request, scope);
-      case OFFSETS -> item(offsets(target.getOffsets()));
+      case OFFSETS -> completedUni(offsets(target.getOffsets()));
       case KIND_NOT_SET ->
           throw BadRequests.missing(
               TARGET,
@@ -56,7 +62,7 @@ final class ResetTargets {
     };
   }
 
-  private static Uni<ResetTarget> item(ResetTarget target) {
+  private static Uni<ResetTarget> completedUni(ResetTarget target) {
     return Uni.createFrom().item(target);
   }
 
@@ -74,7 +80,7 @@ final class ResetTargets {
    */
   private static Group requireOffsets(Group group, String field) {
     if (group.isEmpty()) {
-      String name = BadRequests.shown(group.name());
+      String name = BadRequests.truncateForDisplay(group.name());
       throw WhenceException.of(
           ErrorReason.UNKNOWN_GROUP,
           field + ": group '" + name + "' has no committed offsets; check its name",
@@ -135,7 +141,7 @@ final class ResetTargets {
       QueryChecks.requireOffset(requested.getOffset(), offsetField.child("offset"));
       TopicPartition partition = new TopicPartition(requested.getTopic(), requested.getPartition());
       if (offsets.put(partition, requested.getOffset()) != null) {
-        throw ResetPartitions.duplicate(offsetField, partition);
+        throw ResetPartitions.duplicatePartitionError(offsetField, partition);
       }
     }
     return new ResetTarget.Offsets(offsets);

@@ -27,7 +27,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Adds the lag of share groups to a GetGroupLag response. OffsetFetch returns no offsets for a share group, so this class describes every group that has no committed offsets to find out whether it is a share group. A share group acknowledges records in any order, so its lag cannot be computed from the log and is requested from the broker instead. Immutable.
+ * Adds the lag of share groups to a GetGroupLag response. OffsetFetch returns no offsets for a
+ * share group, so this class describes every group that has no committed offsets to find out
+ * whether it is a share group. A share group acknowledges records in any order, so its lag cannot
+ * be computed from the log and is requested from the broker instead. Immutable.
  */
 public final class ShareGroupLag {
   private final GetGroupLagRequest request;
@@ -61,7 +64,7 @@ public final class ShareGroupLag {
                     ? Uni.createFrom().item(response)
                     : offsets
                         .fetchShareGroups(names, scope.brokerWait())
-                        .map(fetched -> replace(response, names, fetched)));
+                        .map(fetched -> replaceShareGroupResults(response, names, fetched)));
   }
 
   private static boolean mayBeShareGroup(GroupLag group) {
@@ -82,7 +85,7 @@ public final class ShareGroupLag {
     }
   }
 
-  private GetGroupLagResponse replace(
+  private GetGroupLagResponse replaceShareGroupResults(
       GetGroupLagResponse response, Set<String> names, FetchedShareGroups fetched) {
     GetGroupLagResponse.Builder replaced = response.toBuilder();
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
@@ -93,20 +96,20 @@ public final class ShareGroupLag {
         boolean allTopics = request.getQueries(i).getTopicsCount() == 0;
         replaced.setResults(
             i,
-            PartitionGuard.group(
+            PartitionGuard.isolateGroup(
                 scope,
                 name,
                 () -> result(group, fetched.offsets(name), allTopics),
                 error -> GroupLag.newBuilder().setGroup(name).setError(error).build()));
       }
-      budget.take(replaced.getResults(i).getPartitionsCount(), FieldPath.of("queries", i));
+      budget.add(replaced.getResults(i).getPartitionsCount(), FieldPath.of("queries", i));
     }
     return replaced.build();
   }
 
   private GroupLag result(GroupLag group, List<ShareOffset> offsets, boolean allTopics) {
     Map<TopicPartition, PartitionLag> rowsByPartition = new LinkedHashMap<>();
-    offsets.forEach(offset -> rowsByPartition.put(offset.partition(), row(offset)));
+    offsets.forEach(offset -> rowsByPartition.put(offset.partition(), toPartitionLag(offset)));
     List<PartitionLag> rows =
         allTopics
             ? List.copyOf(rowsByPartition.values())
@@ -127,13 +130,14 @@ public final class ShareGroupLag {
   }
 
   /**
-   * Clears the fields that identify the assigned member, because several members of a share group can consume one partition.
+   * Clears the fields that identify the assigned member, because several members of a share group
+   * can consume one partition.
    */
   private static PartitionLag withoutMember(PartitionLag row) {
     return row.toBuilder().clearMemberId().clearClientId().clearHost().build();
   }
 
-  private static PartitionLag row(ShareOffset offset) {
+  private static PartitionLag toPartitionLag(ShareOffset offset) {
     PartitionLag.Builder row =
         PartitionLag.newBuilder()
             .setTopic(offset.partition().topic())
@@ -159,7 +163,9 @@ public final class ShareGroupLag {
   }
 
   /**
-   * Sums the lag of the partitions. For a partition that is behind, the exact number of unread records ({@code record_lag}) is unknown, so the partition is reported in {@code partitions_uncounted}.
+   * Sums the lag of the partitions. For a partition that is behind, the exact number of unread
+   * records ({@code record_lag}) is unknown, so the partition is reported in {@code
+   * partitions_uncounted}.
    */
   private LagSum sum(List<PartitionLag> requested) {
     List<PartitionLag> rows = requested.stream().distinct().toList();

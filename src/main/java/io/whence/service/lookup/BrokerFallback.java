@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the timestamp lookups that Whence's replicas cannot serve, by querying the Kafka brokers
- * in one batch. If any lookup for a partition must be sent to the brokers, all lookups for that partition are sent, so that their results come from the same view of the log. Not thread-safe.
+ * in one batch. If any lookup for a partition must be sent to the brokers, all lookups for that
+ * partition are sent, so that their results come from the same view of the log. Not thread-safe.
  */
 final class BrokerFallback {
   private final PartitionLookups lookups;

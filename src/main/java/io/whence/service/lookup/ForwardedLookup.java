@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs a ResolveTimestamp request that another Whence node forwarded to this node. The request fails if the two nodes have different topic IDs for a requested topic, which happens if the topic was recreated.
+ * Runs a ResolveTimestamp request that another Whence node forwarded to this node. The request
+ * fails if the two nodes have different topic IDs for a requested topic, which happens if the topic
+ * was recreated.
  */
 public final class ForwardedLookup implements SlicedTask<BytesValue> {
   private final LogSource source;
@@ -35,13 +37,13 @@ public final class ForwardedLookup implements SlicedTask<BytesValue> {
   }
 
   @Override
-  public Step advance(TimeSlice slice) {
+  public AdvanceStatus advance(TimeSlice slice) {
     return lookup.advance(slice);
   }
 
   @Override
-  public CompletableFuture<?> awaited() {
-    return lookup.awaited();
+  public CompletableFuture<?> awaitedFuture() {
+    return lookup.awaitedFuture();
   }
 
   @Override

@@ -16,7 +16,7 @@ import io.whence.remote.ScanLimits;
 import io.whence.resolve.CombinedView;
 import io.whence.resolve.Histogram;
 import io.whence.service.call.CallScope;
-import io.whence.service.request.ClockFields;
+import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -32,7 +32,10 @@ import io.whence.v1.PositionKind;
 import java.util.List;
 import java.util.function.Function;
 
-/** Handles one GetHistogram call, which counts a topic's records per partition and time bucket. Not thread-safe. */
+/**
+ * Handles one GetHistogram call, which counts a topic's records per partition and time bucket. Not
+ * thread-safe.
+ */
 public final class HistogramHandler {
   private final CallScope scope;
   private final PartitionLookups lookups;
@@ -51,14 +54,15 @@ public final class HistogramHandler {
 
   public static Uni<GetHistogramResponse> handle(GetHistogramRequest request, CallScope scope) {
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
-    budget.take(request.getPartitionsCount(), FieldPath.of("partitions"));
-    HistogramRequests.checkPartitions(request);
+    budget.add(request.getPartitionsCount(), FieldPath.of("partitions"));
+    HistogramRequests.validateTopicAndPartitions(request);
     IsolationLevel isolation = isolation(request);
     TimeWindow window = HistogramRequests.window(request, scope.serverTimeMs());
     LookupOptions options =
         PeerReplicas.options(scope, isolation, ScanLimits.DEFAULT)
             .withLocalOnly(request.getLocalOnly());
-    // Whence can index a topic on demand when it is queried, and deletes the index when it is idle. A local-only request counts as a use of an existing index, but never creates a new index.
+    // Whence can index a topic on demand when it is queried, and deletes the index when it is idle.
+    // A local-only request counts as a use of an existing index, but never creates a new index.
     if (request.getLocalOnly()) {
       options = options.withoutIndexRequests();
       scope.source(request.getSource()).recordQuery(request.getTopic(), false);
@@ -82,9 +86,9 @@ public final class HistogramHandler {
       PartitionBudget budget,
       CallScope scope) {
     TopicReads topic = lookups.topic(request.getTopic());
-    int partitionCount = topic.check(0, false, 0).orElseThrow();
+    int partitionCount = topic.validateQuery(0, false, 0).orElseThrow();
     if (request.getPartitionsCount() == 0) {
-      budget.take(partitionCount, FieldPath.of("partitions"));
+      budget.add(partitionCount, FieldPath.of("partitions"));
     }
     List<TopicPartition> partitions = topic.select(request.getPartitionsList());
     TimeBuckets buckets = HistogramRequests.buckets(request, window, partitions.size());
@@ -99,20 +103,25 @@ public final class HistogramHandler {
         .map(response -> response.setTopic(request.getTopic()).setPartitionCount(partitionCount))
         .map(
             response ->
-                response.setEventTime(ClockFields.of(lookups.reads().source(), request.getTopic())))
+                response.setEventTime(
+                    EventTimeFields.of(lookups.reads().source(), request.getTopic())))
         .map(GetHistogramResponse.Builder::build);
   }
 
   private PartitionHistogram count(TopicPartition partition, PartitionAccess log) {
     TopicReads topic = lookups.topic(partition.topic());
     int partitionNumber = partition.partition();
-    // Read the staleness (the time since the replica was last known to be up to date) before taking the snapshot. Otherwise, if the replica catches up between the two
+    // Read the staleness (the time since the replica was last known to be up to date) before taking
+    // the snapshot. Otherwise, if the replica catches up between the two
     // reads, an outdated snapshot would be reported as current.
     long stalenessMs = allowsStale ? topic.currentStalenessMs(partitionNumber) : 0;
     LogSnapshot staleSnapshot = allowsStale ? topic.expiredSnapshot(partitionNumber) : null;
     if (staleSnapshot == null) {
       return result(
-          partitionNumber, log.view().histogram(buckets), log.stalenessMs(), log.compactionCheckAgeMs());
+          partitionNumber,
+          log.view().histogram(buckets),
+          log.stalenessMs(),
+          log.compactionCheckAgeMs());
     }
     return result(
         partitionNumber,
@@ -131,7 +140,7 @@ public final class HistogramHandler {
             .setOrigin(Protos.origin(histogram.origin()))
             .setStalenessMs(stalenessMs);
     Protos.setAge(compactionCheckAgeMs, result::setCompactionCheckAgeMs);
-    OffsetRange unindexed = histogram.unindexed();
+    OffsetRange unindexed = histogram.unindexedRange();
     if (unindexed != null) {
       result.setUnindexed(Protos.range(unindexed));
     }

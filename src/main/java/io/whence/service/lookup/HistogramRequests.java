@@ -19,12 +19,15 @@ import java.util.Set;
 final class HistogramRequests {
   private static final int DEFAULT_BUCKETS = 100;
 
-  /** The maximum number of bucket counts in a response, summed over all partitions. It keeps a response below the 4 MiB that gRPC clients accept by default. */
+  /**
+   * The maximum number of bucket counts in a response, summed over all partitions. It keeps a
+   * response below the 4 MiB that gRPC clients accept by default.
+   */
   private static final int MAX_COUNTS = 500_000;
 
   private HistogramRequests() {}
 
-  static void checkPartitions(GetHistogramRequest request) {
+  static void validateTopicAndPartitions(GetHistogramRequest request) {
     String topic = request.getTopic();
     if (topic.isEmpty() || topic.length() > TopicName.MAX_LENGTH) {
       throw BadRequests.invalid(
@@ -67,8 +70,8 @@ final class HistogramRequests {
     long spanMs = window.toMs() - window.fromMs();
     long widthMs =
         switch (request.getResolutionCase()) {
-          case BUCKET_MS -> positive(request.getBucketMs(), field);
-          case MAX_BUCKETS -> ceilDiv(spanMs, positive(request.getMaxBuckets(), field));
+          case BUCKET_MS -> requirePositive(request.getBucketMs(), field);
+          case MAX_BUCKETS -> ceilDiv(spanMs, requirePositive(request.getMaxBuckets(), field));
           case RESOLUTION_NOT_SET -> ceilDiv(spanMs, Math.min(DEFAULT_BUCKETS, limit));
         };
     long count = ceilDiv(spanMs, widthMs);
@@ -92,7 +95,7 @@ final class HistogramRequests {
     return new TimeBuckets(window.fromMs(), window.toMs(), widthMs);
   }
 
-  private static long positive(long value, FieldPath field) {
+  private static long requirePositive(long value, FieldPath field) {
     if (value < 1) {
       throw BadRequests.invalid(field, value, value + " is not positive");
     }

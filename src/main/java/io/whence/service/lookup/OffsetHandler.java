@@ -16,7 +16,7 @@ import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
-import io.whence.service.request.ClockFields;
+import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -35,7 +35,10 @@ import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveOffsetResponse;
 import java.util.List;
 
-/** Handles ResolveOffset, which looks up the record and timestamp at each requested offset. An "answer" is the result for one offset. Thread-safe. */
+/**
+ * Handles ResolveOffset, which looks up the record and timestamp at each requested offset. An
+ * "answer" is the result for one offset. Thread-safe.
+ */
 public final class OffsetHandler {
   private final PartitionResolver resolver;
 
@@ -56,7 +59,7 @@ public final class OffsetHandler {
   }
 
   private static void check(ResolveOffsetRequest request, CallLimits limits) {
-    QueryChecks.requireSome(request.getQueriesList(), "queries");
+    QueryChecks.requireNonEmpty(request.getQueriesList(), "queries");
     PartitionBudget partitions = new PartitionBudget(limits.partitions(), "partitions");
     PartitionBudget offsets = new PartitionBudget(limits.offsets(), "offsets");
     for (int i = 0; i < request.getQueriesCount(); i++) {
@@ -70,8 +73,8 @@ public final class OffsetHandler {
       for (int j = 0; j < query.getOffsetsCount(); j++) {
         QueryChecks.requireOffset(query.getOffsets(j), field.child("offsets", j));
       }
-      partitions.take(1, field);
-      offsets.take(query.getOffsetsCount(), field.child("offsets"));
+      partitions.add(1, field);
+      offsets.add(query.getOffsetsCount(), field.child("offsets"));
     }
   }
 
@@ -102,9 +105,10 @@ public final class OffsetHandler {
                       query.getOffsetsList().stream()
                           .map(offset -> new Lookup(partition(query), offset)))
               .toList();
-      // Resolve the offsets before reading the log bounds. If another Whence node serves the lookup, its response already contains the bounds, so this order saves a second request.
+      // Resolve the offsets before reading the log bounds. If another Whence node serves the
+      // lookup, its response already contains the bounds, so this order saves a second request.
       return lookups
-          .run(keys, Lookup::partition, freshness(), this::resolve)
+          .run(keys, Lookup::partition, freshnessRule(), this::resolve)
           .chain(
               answers ->
                   lookups
@@ -121,18 +125,21 @@ public final class OffsetHandler {
               .setSource(lookups.reads().source().name())
               .setServerTimeMs(scope.serverTimeMs());
       for (int i = 0; i < queries.size(); i++) {
-        response.addResults(result(i, queries.get(i), results));
+        response.addResults(queryResultOrError(i, queries.get(i), results));
       }
       response.putAllEventTimes(
-          ClockFields.of(lookups.reads().source(), queries.stream().map(OffsetQuery::getTopic)));
+          EventTimeFields.of(
+              lookups.reads().source(), queries.stream().map(OffsetQuery::getTopic)));
       tally.report(scope, queries.size());
       return response.build();
     }
 
     /**
-     * Returns the rule for when the local replica must catch up with the partition leader. It must catch up if no record was found, because the leader may already have the record. Results from another Whence node are exempt, because that node applies the same rule.
+     * Returns the rule for when the local replica must catch up with the partition leader. It must
+     * catch up if no record was found, because the leader may already have the record. Results from
+     * another Whence node are exempt, because that node applies the same rule.
      */
-    private FreshnessRule<Lookup, OffsetAnswer> freshness() {
+    private FreshnessRule<Lookup, OffsetAnswer> freshnessRule() {
       return FreshnessRule.when(
           (key, log) ->
               resolver
@@ -142,24 +149,24 @@ public final class OffsetHandler {
           (key, answer) -> !answer.hasRecord() && answer.getOrigin() != Protos.origin(Origin.PEER));
     }
 
-    OffsetQueryResult result(int index, OffsetQuery query, Results results) {
+    OffsetQueryResult queryResultOrError(int index, OffsetQuery query, Results results) {
       return PartitionGuard.isolate(
           scope,
           query.getTopic(),
           query.getPartition(),
-          () -> answers(index, query, results),
+          () -> buildQueryResult(index, query, results),
           error -> {
-            tally.failed(PositionKind.POSITION_KIND_UNSPECIFIED);
+            tally.countFailure(PositionKind.POSITION_KIND_UNSPECIFIED);
             return resultBuilder(index, query).setError(error).build();
           });
     }
 
-    private OffsetQueryResult answers(int index, OffsetQuery query, Results results) {
+    private OffsetQueryResult buildQueryResult(int index, OffsetQuery query, Results results) {
       OffsetQueryResult.Builder result =
           resultBuilder(index, query)
               .setBounds(Protos.bounds(results.bounds().of(partition(query))));
       for (long offset : query.getOffsetsList()) {
-        OffsetAnswer answer = answer(results, query, offset);
+        OffsetAnswer answer = answerOrError(results, query, offset);
         tally.count(
             PositionKind.POSITION_KIND_UNSPECIFIED, answer.getOutcome(), answer.getOrigin());
         result.addAnswers(answer);
@@ -167,7 +174,7 @@ public final class OffsetHandler {
       return result.build();
     }
 
-    private OffsetAnswer answer(Results results, OffsetQuery query, long offset) {
+    private OffsetAnswer answerOrError(Results results, OffsetQuery query, long offset) {
       return PartitionGuard.isolate(
           scope,
           query.getTopic(),
@@ -183,7 +190,7 @@ public final class OffsetHandler {
 
     private OffsetAnswer resolve(Lookup lookup, PartitionAccess log) {
       OffsetAnswer.Builder answer =
-          toAnswer(lookup.offset(), log.view().offset(resolver, lookup.offset()))
+          toAnswer(lookup.offset(), log.view().resolveOffset(resolver, lookup.offset()))
               .setStalenessMs(log.stalenessMs());
       Protos.setAge(log.compactionCheckAgeMs(), answer::setCompactionCheckAgeMs);
       return answer.build();
@@ -199,7 +206,7 @@ public final class OffsetHandler {
               .setOffset(offset)
               .setOutcome(Protos.outcome(resolution.outcome()))
               .setExact(resolution.exact())
-              .setStartCut(resolution.startCut())
+              .setStartCut(resolution.belowLogStart())
               .setOrigin(Protos.origin(resolution.origin()));
       RecordStamp record = resolution.record();
       if (record != null) {

@@ -10,8 +10,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One query of a ResolveTimestamp request, and the range of rows that it occupies in {@link TimestampResults}. A row holds the query's result for
- * one partition. Immutable.
+ * One query of a ResolveTimestamp request, and the range of rows that it occupies in {@link
+ * TimestampResults}. A row holds the query's result for one partition. Immutable.
  *
  * @param count the number of rows
  * @param partitionCount the topic's partition count, if known
@@ -29,8 +29,18 @@ record QueryRows(
     int requestedPartitionCount = query.getPartitionsCount();
     try {
       OptionalInt partitions =
-          topic.check(requestedPartitionCount, query.hasExpectPartitionCount(), query.getExpectPartitionCount());
-      return new QueryRows(query, target, topic, firstRow, topic.cost(requestedPartitionCount), partitions, null);
+          topic.validateQuery(
+              requestedPartitionCount,
+              query.hasExpectPartitionCount(),
+              query.getExpectPartitionCount());
+      return new QueryRows(
+          query,
+          target,
+          topic,
+          firstRow,
+          topic.queriedPartitionCount(requestedPartitionCount),
+          partitions,
+          null);
     } catch (WhenceException e) {
       return new QueryRows(
           query, target, topic, firstRow, 0, OptionalInt.empty(), PartitionGuard.queryError(e));

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * result for one partition. {@link RowResolver} handles the rows that the batch cannot resolve,
  * using the log snapshots taken here.
  *
- * <p>A request may need a <i>confirmation</i>: it fetches the log end offsets from the partition leaders and waits for Whence's local replicas to reach them. A partition that needs one is <i>deferred</i>. Batches run before the confirmation completes, so the result of a deferred partition is provisional. A replica's <i>staleness</i> is the time since it was last confirmed.
+ * <p>A request may need a <i>confirmation</i>: it fetches the log end offsets from the partition
+ * leaders and waits for Whence's local replicas to reach them. A partition that needs one is
+ * <i>deferred</i>. Batches run before the confirmation completes, so the result of a deferred
+ * partition is provisional. A replica's <i>staleness</i> is the time since it was last confirmed.
  *
  * <p>Not thread-safe.
  */
@@ -24,20 +27,21 @@ final class RowBatch {
   private final Workspace workspace;
   private final TimestampResults results;
   private final IsolationLevel isolation;
-  private final boolean distinct;
+  private final boolean hasNoDuplicatePartitions;
 
   /** The rows {@code [start, end)} are in the batch. */
-  private int start;
+  private int startRow;
 
-  private int end;
+  private int endRow;
 
   /** A bit mask of the batch's rows that have been resolved. */
-  private long resolved;
+  private long resolvedRowsMask;
 
   private boolean hasSnapshots;
 
   /**
-   * Creates a batch. {@code hasNoDuplicatePartitions} may be true only if no partition occurs twice in the request.
+   * Creates a batch. {@code hasNoDuplicatePartitions} may be true only if no partition occurs twice
+   * in the request.
    */
   RowBatch(
       PartitionResolver resolver,
@@ -50,50 +54,58 @@ final class RowBatch {
     this.workspace = workspace;
     this.results = workspace.results();
     this.isolation = isolation;
-    this.distinct = hasNoDuplicatePartitions;
+    this.hasNoDuplicatePartitions = hasNoDuplicatePartitions;
   }
 
   /**
-   * Returns the number of consecutive resolved rows, starting at the query's row {@code index}. If that row is beyond the current batch, runs the next batch first. Successive calls must use ascending indexes.
+   * Returns the number of consecutive resolved rows, starting at the query's row {@code index}. If
+   * that row is beyond the current batch, runs the next batch first. Successive calls must use
+   * ascending indexes.
    */
   int resolveFrom(QueryRows query, int index, @Nullable TimestampRouter router) {
     int row = query.firstRow() + index;
-    if (row >= end) {
+    if (row >= endRow) {
       int count = Math.min(SearchBatch.CAPACITY, query.count() - index);
-      start = row;
-      end = row + count;
-      resolved = 0;
+      startRow = row;
+      endRow = row + count;
+      resolvedRowsMask = 0;
       hasSnapshots = false;
       if (count > 1 && SearchBatch.supports(query.target().position())) {
         resolve(query, index, count, router);
       }
     }
-    return Long.numberOfTrailingZeros(~(resolved >>> (row - start)));
+    return Long.numberOfTrailingZeros(~(resolvedRowsMask >>> (row - startRow)));
   }
 
   private void resolve(QueryRows query, int first, int count, @Nullable TimestampRouter router) {
     SearchBatch batch = workspace.batch();
     Position position = query.target().position();
-    long maxStalenessMs = reads.maxFreshMs(position);
+    long maxStalenessMs = reads.maxStalenessWithoutConfirmationMs(position);
     TopicReads topic = query.topic();
     long freshRowsMask = 0;
     try {
       for (int i = 0; i < count; i++) {
         int partition = query.partition(first + i);
-        results.partition[start + i] = partition;
-        if (router != null && router.forwards(query, partition)) {
+        results.partition[startRow + i] = partition;
+        if (router != null && router.isForwarded(query, partition)) {
           batch.set(i, null);
         } else if (topic.isDeferred(partition)) {
           // Store a staleness of 0, which will be correct once the confirmation succeeds.
-          results.stalenessMs[start + i] = 0;
+          results.stalenessMs[startRow + i] = 0;
           batch.set(i, topic.isOutdated(partition) ? null : topic.snapshot(partition));
           freshRowsMask |= 1L << i;
         } else {
           // Cache the snapshot only if the same partition may occur again in this request.
           long stalenessMs =
-              distinct ? topic.currentStalenessMs(partition) : topic.stalenessMs(partition);
-          results.stalenessMs[start + i] = stalenessMs;
-          batch.set(i, distinct ? topic.currentSnapshot(partition) : topic.snapshot(partition));
+              hasNoDuplicatePartitions
+                  ? topic.currentStalenessMs(partition)
+                  : topic.stalenessMs(partition);
+          results.stalenessMs[startRow + i] = stalenessMs;
+          batch.set(
+              i,
+              hasNoDuplicatePartitions
+                  ? topic.currentSnapshot(partition)
+                  : topic.snapshot(partition));
           freshRowsMask |= stalenessMs <= maxStalenessMs ? 1L << i : 0;
         }
       }
@@ -101,8 +113,8 @@ final class RowBatch {
       return; // RowResolver retries each row and reports the failure.
     }
     hasSnapshots = true;
-    resolved = freshRowsMask & resolver.resolveBatch(batch, count, position, isolation);
-    results.set(start, count, batch, position);
+    resolvedRowsMask = freshRowsMask & resolver.resolveBatch(batch, count, position, isolation);
+    results.set(startRow, count, batch, position);
   }
 
   /**
@@ -110,13 +122,15 @@ final class RowBatch {
    * {@link TimestampResults}.
    */
   @Nullable LogSnapshot snapshot(int row) {
-    return hasSnapshots && row >= start && row < end ? workspace.batch().log(row - start) : null;
+    return hasSnapshots && row >= startRow && row < endRow
+        ? workspace.batch().log(row - startRow)
+        : null;
   }
 
   /** Discards the batch, because its snapshots may be outdated after a confirmation. */
   void clear() {
-    start = 0;
-    end = 0;
+    startRow = 0;
+    endRow = 0;
     hasSnapshots = false;
   }
 }

@@ -20,12 +20,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the rows of a ResolveTimestamp request one at a time. A row is a query's result for one partition. It is resolved from memory, from the local log files, or by querying the Kafka brokers.
+ * Resolves the rows of a ResolveTimestamp request one at a time. A row is a query's result for one
+ * partition. It is resolved from memory, from the local log files, or by querying the Kafka
+ * brokers.
  *
- * <p>A <i>confirmation</i> fetches a partition's log end offset from the leader and waits for Whence's local replica to reach it. A partition that needs a confirmation is <i>deferred</i>, and its results are provisional until the confirmation completes. A replica's <i>staleness</i> is the time since it was last confirmed.
+ * <p>A <i>confirmation</i> fetches a partition's log end offset from the leader and waits for
+ * Whence's local replica to reach it. A partition that needs a confirmation is <i>deferred</i>, and
+ * its results are provisional until the confirmation completes. A replica's <i>staleness</i> is the
+ * time since it was last confirmed.
  *
- * <p>This object and its reusable result holder are allocated per request instead of being pooled. Pooled objects would be promoted to the old generation, where G1's write barrier adds a memory fence to reference stores. Not
- * thread-safe.
+ * <p>This object and its reusable result holder are allocated per request instead of being pooled.
+ * Pooled objects would be promoted to the old generation, where G1's write barrier adds a memory
+ * fence to reference stores. Not thread-safe.
  */
 final class RowResolver {
   private final PartitionResolver resolver;
@@ -34,7 +40,7 @@ final class RowResolver {
   private final TimestampResults results;
   private final IsolationLevel isolation;
   private final PartitionLookups lookups;
-  private final PositionResult answer = new PositionResult();
+  private final PositionResult positionResult = new PositionResult();
   private final RowBatch batch;
   private @Nullable BrokerFallback brokerFallback;
 
@@ -64,21 +70,22 @@ final class RowResolver {
     int partition = query.partition(index);
     int row = query.firstRow() + index;
     try {
-      if (brokerFallback != null && takeFromBroker(brokerFallback, query, partition, row)) {
+      if (brokerFallback != null
+          && storeBrokerResultIfPresent(brokerFallback, query, partition, row)) {
         return true;
       }
       LogSnapshot batchSnapshot = batch.snapshot(row);
       LogSnapshot log = batchSnapshot == null ? topic.snapshot(partition) : batchSnapshot;
 
-      if (!resolver.resolveFromMemory(log, position, isolation, answer)) {
-        if (postpone(topic, partition)) {
+      if (!resolver.resolveFromMemory(log, position, isolation, positionResult)) {
+        if (postponeIfAwaitingConfirmation(topic, partition)) {
           return true;
         }
         if (!mayBlock) {
           return false;
         }
         scope.cancellation().check();
-        answer.set(resolver.resolveFromLog(log, position, isolation, scope.cancellation()));
+        positionResult.set(resolver.resolveFromLog(log, position, isolation, scope.cancellation()));
       }
       store(
           query,
@@ -86,30 +93,33 @@ final class RowResolver {
           row,
           batchSnapshot == null ? topic.stalenessMs(partition) : results.stalenessMs[row]);
     } catch (RuntimeException e) {
-      if (!postpone(topic, partition)
-          && (!reads.canFallBack(e) || !deferToBroker(query, partition))) {
+      if (!postponeIfAwaitingConfirmation(topic, partition)
+          && (!reads.canFallBack(e) || !scheduleBrokerLookup(query, partition))) {
         fail(query, partition, row, topic.translateFailure(e));
       }
-      slice.checkNext();
+      slice.forceNextCheck();
     }
     return true;
   }
 
   private void store(QueryRows query, int partition, int row, long stalenessMs) {
     TopicReads topic = query.topic();
-    if (!reads.isFresh(topic, partition, query.target().position(), answer.outcome(), stalenessMs)
+    if (!reads.isFresh(
+            topic, partition, query.target().position(), positionResult.outcome(), stalenessMs)
         && !topic.defer(partition)) {
       throw new IllegalStateException("found a log snapshot for a partition that does not exist");
     }
     // A provisional result gets a staleness of 0, which will be correct once the confirmation
     // succeeds.
-    results.set(row, partition, answer, isProvisional(topic, partition) ? 0 : stalenessMs);
+    results.set(row, partition, positionResult, isProvisional(topic, partition) ? 0 : stalenessMs);
   }
 
   /**
-   * If the partition is waiting for a confirmation, postpones its lookup until the confirmation completes and returns true. Postponing avoids file I/O or an error for a result that would only be provisional.
+   * If the partition is waiting for a confirmation, postpones its lookup until the confirmation
+   * completes and returns true. Postponing avoids file I/O or an error for a result that would only
+   * be provisional.
    */
-  private boolean postpone(TopicReads topic, int partition) {
+  private boolean postponeIfAwaitingConfirmation(TopicReads topic, int partition) {
     return isProvisional(topic, partition) && topic.deferWithoutResult(partition);
   }
 
@@ -123,13 +133,18 @@ final class RowResolver {
   }
 
   Uni<Void> resolveOnBrokers(Stream<BrokerFallback.Lookup> allLookups) {
-    return Objects.requireNonNull(brokerFallback, "no rows are waiting for a broker lookup").resolveAll(allLookups);
+    return Objects.requireNonNull(brokerFallback, "no rows are waiting for a broker lookup")
+        .resolveAll(allLookups);
   }
 
-  /** Schedules the partition for a later lookup on the Kafka brokers. Returns false if such a lookup is not possible. */
-  private boolean deferToBroker(QueryRows query, int partition) {
+  /**
+   * Schedules the partition for a later lookup on the Kafka brokers. Returns false if such a lookup
+   * is not possible.
+   */
+  private boolean scheduleBrokerLookup(QueryRows query, int partition) {
     if (scope.caller().isPeer()) {
-      // Another Whence node forwarded this request, and that node decides whether to query the brokers.
+      // Another Whence node forwarded this request, and that node decides whether to query the
+      // brokers.
       return false;
     }
     if (!reads.hasConfirmed()) {
@@ -144,16 +159,21 @@ final class RowResolver {
     return true;
   }
 
-  private boolean takeFromBroker(BrokerFallback fallback, QueryRows query, int partition, int row) {
+  private boolean storeBrokerResultIfPresent(
+      BrokerFallback fallback, QueryRows query, int partition, int row) {
     TopicPartition topicPartition = new TopicPartition(query.query().getTopic(), partition);
-    TimestampAnswer result = fallback.result(new BrokerFallback.Lookup(topicPartition, query.target()));
+    TimestampAnswer result =
+        fallback.result(new BrokerFallback.Lookup(topicPartition, query.target()));
     if (result != null) {
       results.set(row, result);
     }
     return result != null;
   }
 
-  /** Stores an error as the row's result. If the error is an expired deadline, throws it instead, which fails the whole call. */
+  /**
+   * Stores an error as the row's result. If the error is an expired deadline, throws it instead,
+   * which fails the whole call.
+   */
   private void fail(QueryRows query, int partition, int row, RuntimeException failure) {
 
     PartitionError error =

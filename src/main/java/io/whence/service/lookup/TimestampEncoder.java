@@ -1,9 +1,9 @@
 package io.whence.service.lookup;
 
-import static io.whence.service.encoding.MessageBytes.beginShort;
-import static io.whence.service.encoding.MessageBytes.endShort;
-import static io.whence.service.encoding.MessageBytes.number;
-import static io.whence.service.encoding.MessageBytes.numberUnlessZero;
+import static io.whence.service.encoding.MessageBytes.beginShortMessage;
+import static io.whence.service.encoding.MessageBytes.endShortMessage;
+import static io.whence.service.encoding.MessageBytes.writeVarintField;
+import static io.whence.service.encoding.MessageBytes.writeVarintFieldUnlessZero;
 
 import io.whence.model.Position;
 import io.whence.service.encoding.EncodedMessage;
@@ -24,23 +24,27 @@ import java.util.Map;
 
 /**
  * Encodes a {@link ResolveTimestampResponse} into a reusable buffer without allocating per
- * partition. Fields are written in field-number order, so that the output is identical to that of the generated protobuf classes. A response has one <i>result</i> per query, and each result has one <i>answer</i> per partition. Each answer is read from one row of {@link TimestampResults}.
+ * partition. Fields are written in field-number order, so that the output is identical to that of
+ * the generated protobuf classes. A response has one <i>result</i> per query, and each result has
+ * one <i>answer</i> per partition. Each answer is read from one row of {@link TimestampResults}.
  *
- * <p>The length of a nested message is not known in advance, so the encoder reserves space for the length prefix and fills it in after writing the content. It reserves one byte for a message that is always under 128 bytes. For a query result it reserves space for the longest possible prefix, and removes the unused bytes afterwards. It also reserves space at the start of the buffer for the header that a streaming RPC adds to the response. Not thread-safe.
+ * <p>The length of a nested message is not known in advance, so the encoder reserves space for the
+ * length prefix and fills it in after writing the content. It reserves one byte for a message that
+ * is always under 128 bytes. For a query result it reserves space for the longest possible prefix,
+ * and removes the unused bytes afterwards. It also reserves space at the start of the buffer for
+ * the header that a streaming RPC adds to the response. Not thread-safe.
  */
 public final class TimestampEncoder {
   /**
-   * The maximum size of the header of a streaming response, which consists of two protobuf field keys, the client's correlation tag and the
-   * response length.
+   * The maximum size of the header of a streaming response, which consists of two protobuf field
+   * keys, the client's correlation tag and the response length.
    */
   private static final int STREAM_HEADER_BYTES = 1 + 10 + 1 + 5;
 
   /** The space reserved for a query result's field key and length. */
   private static final int RESULT_PREFIX_BYTES = 1 + 5;
 
-  /**
-   * The maximum size of an answer without an error, including its field key and length.
-   */
+  /** The maximum size of an answer without an error, including its field key and length. */
   private static final int MAX_ANSWER_BYTES = 128;
 
   /** The maximum size of a result's fields, excluding topic, answers and error. */
@@ -55,63 +59,72 @@ public final class TimestampEncoder {
     serverTimeMs = newServerTimeMs;
     start = STREAM_HEADER_BYTES;
     out.moveTo(start);
-    out.text(ResolveTimestampResponse.SOURCE_FIELD_NUMBER, source);
-    out.ensure(MessageBytes.MAX_NUMBER_BYTES);
-    out.numberUnlessZero(ResolveTimestampResponse.SERVER_TIME_MS_FIELD_NUMBER, serverTimeMs);
+    out.writeString(ResolveTimestampResponse.SOURCE_FIELD_NUMBER, source);
+    out.ensureCapacity(MessageBytes.MAX_VARINT_FIELD_BYTES);
+    out.writeVarintFieldUnlessZero(
+        ResolveTimestampResponse.SERVER_TIME_MS_FIELD_NUMBER, serverTimeMs);
   }
 
   void beginResult(int queryIndex, String topic, Target target) {
-    out.ensure(RESULT_PREFIX_BYTES + MAX_RESULT_FIELDS_BYTES);
+    out.ensureCapacity(RESULT_PREFIX_BYTES + MAX_RESULT_FIELDS_BYTES);
     resultStart = out.position() + RESULT_PREFIX_BYTES;
     out.moveTo(resultStart);
-    out.numberUnlessZero(TimestampQueryResult.QUERY_INDEX_FIELD_NUMBER, queryIndex);
-    out.text(TimestampQueryResult.TOPIC_FIELD_NUMBER, topic);
-    out.ensure(MAX_RESULT_FIELDS_BYTES);
-    out.number(TimestampQueryResult.POSITION_KIND_FIELD_NUMBER, target.kind().getNumber());
+    out.writeVarintFieldUnlessZero(TimestampQueryResult.QUERY_INDEX_FIELD_NUMBER, queryIndex);
+    out.writeString(TimestampQueryResult.TOPIC_FIELD_NUMBER, topic);
+    out.ensureCapacity(MAX_RESULT_FIELDS_BYTES);
+    out.writeVarintField(
+        TimestampQueryResult.POSITION_KIND_FIELD_NUMBER, target.kind().getNumber());
     if (target.timed()) {
-      out.number(TimestampQueryResult.TARGET_TIMESTAMP_MS_FIELD_NUMBER, target.timestampMs());
+      out.writeVarintField(
+          TimestampQueryResult.TARGET_TIMESTAMP_MS_FIELD_NUMBER, target.timestampMs());
     }
   }
 
   /** Writes the query's partition count. Call it before writing the query's answers. */
-  void partitionCount(int count) {
-    out.ensure(MessageBytes.MAX_NUMBER_BYTES);
-    out.number(TimestampQueryResult.PARTITION_COUNT_FIELD_NUMBER, count);
+  void writePartitionCount(int count) {
+    out.ensureCapacity(MessageBytes.MAX_VARINT_FIELD_BYTES);
+    out.writeVarintField(TimestampQueryResult.PARTITION_COUNT_FIELD_NUMBER, count);
   }
 
-  /** Writes the time since the topic's partition list was last checked with Kafka. Call it after writing the query's answers. */
-  void partitionListAge(long ageMs) {
+  /**
+   * Writes the time since the topic's partition list was last checked with Kafka. Call it after
+   * writing the query's answers.
+   */
+  void writePartitionListAge(long ageMs) {
     if (ageMs != PartitionLogs.NO_AGE) {
-      out.ensure(MessageBytes.MAX_NUMBER_BYTES);
-      out.number(TimestampQueryResult.PARTITION_LIST_AGE_MS_FIELD_NUMBER, ageMs);
+      out.ensureCapacity(MessageBytes.MAX_VARINT_FIELD_BYTES);
+      out.writeVarintField(TimestampQueryResult.PARTITION_LIST_AGE_MS_FIELD_NUMBER, ageMs);
     }
   }
 
   /** Writes the answer for one partition as a nested {@link TimestampAnswer}. */
-  void answer(TimestampResults rows, int row, Target target) {
+  void writeAnswer(TimestampResults rows, int row, Target target) {
     TimestampAnswer message = rows.message(row);
     if (message != null) {
-      out.message(TimestampQueryResult.ANSWERS_FIELD_NUMBER, message);
+      out.writeMessage(TimestampQueryResult.ANSWERS_FIELD_NUMBER, message);
       return;
     }
-    out.ensure(MAX_ANSWER_BYTES + Long.BYTES);
+    out.ensureCapacity(MAX_ANSWER_BYTES + Long.BYTES);
     byte[] buffer = out.array();
 
     boolean found = rows.outcome[row] == Outcome.OUTCOME_FOUND_VALUE;
     long recordTimestampMs = rows.timestampMs[row];
-    int bodyStart = beginShort(buffer, out.position(), TimestampQueryResult.ANSWERS_FIELD_NUMBER);
+    int bodyStart =
+        beginShortMessage(buffer, out.position(), TimestampQueryResult.ANSWERS_FIELD_NUMBER);
     int position =
-        numberUnlessZero(
+        writeVarintFieldUnlessZero(
             buffer, bodyStart, TimestampAnswer.PARTITION_FIELD_NUMBER, rows.partition[row]);
-    position = number(buffer, position, TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.outcome[row]);
+    position =
+        writeVarintField(buffer, position, TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.outcome[row]);
     if (found) {
-      position = number(buffer, position, TimestampAnswer.OFFSET_FIELD_NUMBER, rows.offset[row]);
+      position =
+          writeVarintField(buffer, position, TimestampAnswer.OFFSET_FIELD_NUMBER, rows.offset[row]);
     }
     if (rows.hasRecord(row)) {
-      position = record(buffer, position, rows, row);
+      position = writeRecordInfo(buffer, position, rows, row);
     }
     position =
-        CommonFields.bounds(
+        CommonFields.writeLogBounds(
             buffer,
             position,
             TimestampAnswer.BOUNDS_FIELD_NUMBER,
@@ -119,15 +132,16 @@ public final class TimestampEncoder {
             rows.endOffset[row]);
     if (found && target.timed() && recordTimestampMs >= 0) {
       long distanceMs = TimestampProtos.distance(recordTimestampMs, target.timestampMs());
-      position = number(buffer, position, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
+      position =
+          writeVarintField(buffer, position, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
     }
-    position = flags(buffer, position, rows, row, target);
-    endShort(buffer, bodyStart, position);
+    position = writeRemainingAnswerFields(buffer, position, rows, row, target);
+    endShortMessage(buffer, bodyStart, position);
     out.moveTo(position);
   }
 
-  private static int record(byte[] buffer, int position, TimestampResults rows, int row) {
-    return CommonFields.record(
+  private static int writeRecordInfo(byte[] buffer, int position, TimestampResults rows, int row) {
+    return CommonFields.writeRecordInfo(
         buffer,
         position,
         TimestampAnswer.RECORD_FIELD_NUMBER,
@@ -137,66 +151,89 @@ public final class TimestampEncoder {
         rows.leaderEpoch[row]);
   }
 
-  private int flags(byte[] buffer, int start, TimestampResults rows, int row, Target target) {
+  private int writeRemainingAnswerFields(
+      byte[] buffer, int start, TimestampResults rows, int row, Target target) {
     int position =
-        numberUnlessZero(buffer, start, TimestampAnswer.START_CUT_FIELD_NUMBER, rows.startCut[row]);
+        writeVarintFieldUnlessZero(
+            buffer,
+            start,
+            TimestampAnswer.START_CUT_FIELD_NUMBER,
+            rows.affectedByDeletedRecords[row]);
     if (rows.timestampMs[row] > Math.max(serverTimeMs, -1)) {
-      position = number(buffer, position, TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER, 1);
+      position =
+          writeVarintField(buffer, position, TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER, 1);
     }
     if (target.position() instanceof Position.AllAfter) {
       position =
-          number(
-              buffer, position, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset[row]);
+          writeVarintField(
+              buffer,
+              position,
+              TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER,
+              rows.boundaryOffset[row]);
     }
-    position = number(buffer, position, TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.origin[row]);
-    position = number(buffer, position, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
+    position =
+        writeVarintField(buffer, position, TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.origin[row]);
+    position =
+        writeVarintField(
+            buffer, position, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
     long compactionCheckAgeMs = rows.compactionCheckAgeMs[row];
     return compactionCheckAgeMs == PartitionLogs.NO_AGE
         ? position
-        : number(buffer, position, TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionCheckAgeMs);
+        : writeVarintField(
+            buffer,
+            position,
+            TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER,
+            compactionCheckAgeMs);
   }
 
   /** Writes the rows {@code [first, end)} as packed arrays. */
-  void columns(TimestampResults rows, int first, int end, Target target, boolean hasCompactionCheckAges) {
-    int bodyStart = out.beginLong(TimestampQueryResult.COLUMNS_FIELD_NUMBER);
+  void writeColumns(
+      TimestampResults rows, int first, int end, Target target, boolean hasCompactionCheckAges) {
+    int bodyStart = out.beginLengthDelimited(TimestampQueryResult.COLUMNS_FIELD_NUMBER);
     if (first < end) {
       PackedFields packed = new PackedFields(out, first, end);
-      packed.int32(TimestampColumns.PARTITION_FIELD_NUMBER, rows.partition);
-      packed.small(TimestampColumns.OUTCOME_FIELD_NUMBER, rows.outcome);
-      packed.sint64(TimestampColumns.OFFSET_FIELD_NUMBER, rows.offset);
-      packed.sint64(TimestampColumns.RECORD_OFFSET_FIELD_NUMBER, rows.recordOffset);
-      packed.sint64(TimestampColumns.TIMESTAMP_MS_FIELD_NUMBER, rows.timestampMs);
-      packed.small(TimestampColumns.TIMESTAMP_TYPE_FIELD_NUMBER, rows.timestampType);
-      packed.sint32(TimestampColumns.LEADER_EPOCH_FIELD_NUMBER, rows.leaderEpoch);
-      packed.sint64(TimestampColumns.LOG_START_OFFSET_FIELD_NUMBER, rows.logStartOffset);
-      packed.sint64(TimestampColumns.END_OFFSET_FIELD_NUMBER, rows.endOffset);
-      packed.small(TimestampColumns.START_CUT_FIELD_NUMBER, rows.startCut);
+      packed.writeInt32(TimestampColumns.PARTITION_FIELD_NUMBER, rows.partition);
+      packed.writeSingleByteValues(TimestampColumns.OUTCOME_FIELD_NUMBER, rows.outcome);
+      packed.writeSint64(TimestampColumns.OFFSET_FIELD_NUMBER, rows.offset);
+      packed.writeSint64(TimestampColumns.RECORD_OFFSET_FIELD_NUMBER, rows.recordOffset);
+      packed.writeSint64(TimestampColumns.TIMESTAMP_MS_FIELD_NUMBER, rows.timestampMs);
+      packed.writeSingleByteValues(
+          TimestampColumns.TIMESTAMP_TYPE_FIELD_NUMBER, rows.timestampType);
+      packed.writeSint32(TimestampColumns.LEADER_EPOCH_FIELD_NUMBER, rows.leaderEpoch);
+      packed.writeSint64(TimestampColumns.LOG_START_OFFSET_FIELD_NUMBER, rows.logStartOffset);
+      packed.writeSint64(TimestampColumns.END_OFFSET_FIELD_NUMBER, rows.endOffset);
+      packed.writeSingleByteValues(
+          TimestampColumns.START_CUT_FIELD_NUMBER, rows.affectedByDeletedRecords);
       if (target.position() instanceof Position.AllAfter) {
-        packed.sint64(TimestampColumns.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset);
+        packed.writeSint64(TimestampColumns.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset);
       }
-      packed.small(TimestampColumns.ORIGIN_FIELD_NUMBER, rows.origin);
-      packed.sint64(TimestampColumns.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs);
+      packed.writeSingleByteValues(TimestampColumns.ORIGIN_FIELD_NUMBER, rows.origin);
+      packed.writeSint64(TimestampColumns.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs);
     }
     if (rows.hasMessages()) {
-      errorsAndBounds(rows, first, end);
+      writeErrorsAndBoundedAnswers(rows, first, end);
     }
     if (hasCompactionCheckAges) {
       new PackedFields(out, first, end)
-          .sint64(TimestampColumns.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, rows.compactionCheckAgeMs);
+          .writeSint64(
+              TimestampColumns.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, rows.compactionCheckAgeMs);
     }
-    out.endLong(bodyStart);
+    out.endLengthDelimited(bodyStart);
   }
 
-  /** Writes the details of the rows that failed or are "bounded". A bounded answer may be inexact, because part of the log was not searched. */
-  private void errorsAndBounds(TimestampResults rows, int first, int end) {
+  /**
+   * Writes the details of the rows that failed or are "bounded". A bounded answer may be inexact,
+   * because part of the log was not searched.
+   */
+  private void writeErrorsAndBoundedAnswers(TimestampResults rows, int first, int end) {
     for (int i = 0; i < end - first; i++) {
       TimestampAnswer message = rows.message(first + i);
       if (message != null && message.hasError()) {
-        out.message(
+        out.writeMessage(
             TimestampColumns.ERRORS_FIELD_NUMBER,
             IndexedError.newBuilder().setIndex(i).setError(message.getError()).build());
       } else if (message != null && message.hasBounded()) {
-        out.message(
+        out.writeMessage(
             TimestampColumns.BOUNDED_FIELD_NUMBER,
             IndexedBound.newBuilder().setIndex(i).setBounded(message.getBounded()).build());
       }
@@ -204,8 +241,8 @@ public final class TimestampEncoder {
   }
 
   /** Writes the error of a whole query. */
-  void failedResult(PartitionError error) {
-    out.message(TimestampQueryResult.ERROR_FIELD_NUMBER, error);
+  void writeQueryError(PartitionError error) {
+    out.writeMessage(TimestampQueryResult.ERROR_FIELD_NUMBER, error);
   }
 
   /**
@@ -219,7 +256,7 @@ public final class TimestampEncoder {
     int reservedStart = resultStart - RESULT_PREFIX_BYTES;
     int unusedBytes = prefixStart - reservedStart;
     out.moveTo(prefixStart);
-    out.lengthDelimited(ResolveTimestampResponse.RESULTS_FIELD_NUMBER, length);
+    out.writeTagAndLength(ResolveTimestampResponse.RESULTS_FIELD_NUMBER, length);
     byte[] bytes = out.array();
     if (reservedStart - start < end - prefixStart) {
       System.arraycopy(bytes, start, bytes, start + unusedBytes, reservedStart - start);
@@ -231,9 +268,13 @@ public final class TimestampEncoder {
     }
   }
 
-  /** Writes the map from each topic to the record field that its event times are read from. Call it after the last result. */
-  void eventTimes(Map<String, String> eventTimeFieldByTopic) {
-    out.fields(ResolveTimestampResponse.newBuilder().putAllEventTimes(eventTimeFieldByTopic).build());
+  /**
+   * Writes the map from each topic to the record field that its event times are read from. Call it
+   * after the last result.
+   */
+  void writeEventTimeFields(Map<String, String> eventTimeFieldByTopic) {
+    out.writeFields(
+        ResolveTimestampResponse.newBuilder().putAllEventTimes(eventTimeFieldByTopic).build());
   }
 
   /** Returns the encoded response, which is valid until the next {@link #begin}. */
@@ -241,15 +282,18 @@ public final class TimestampEncoder {
     return new EncodedMessage(out.array(), start, out.position() - start);
   }
 
-  /** Returns the response wrapped in a streaming RPC message that carries the client's correlation tag. */
+  /**
+   * Returns the response wrapped in a streaming RPC message that carries the client's correlation
+   * tag.
+   */
   EncodedMessage streamResponse(long tag) {
     int end = out.position();
     int length = end - start;
     int tagBytes = tag == 0 ? 0 : 1 + MessageBytes.varintBytes(tag);
     int first = start - tagBytes - 1 - MessageBytes.varintBytes(length);
     out.moveTo(first);
-    out.insertNumberUnlessZero(StreamResolveTimestampResponse.TAG_FIELD_NUMBER, tag);
-    out.lengthDelimited(StreamResolveTimestampResponse.RESPONSE_FIELD_NUMBER, length);
+    out.insertVarintFieldUnlessZero(StreamResolveTimestampResponse.TAG_FIELD_NUMBER, tag);
+    out.writeTagAndLength(StreamResolveTimestampResponse.RESPONSE_FIELD_NUMBER, length);
     out.moveTo(end);
     return new EncodedMessage(out.array(), first, end - first);
   }

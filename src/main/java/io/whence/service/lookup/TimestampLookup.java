@@ -15,7 +15,7 @@ import io.whence.service.call.SlicedTask;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.BadRequests;
-import io.whence.service.request.ClockFields;
+import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
@@ -32,34 +32,40 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one ResolveTimestamp request. The result for one partition of one query is called a <i>row</i>. The lookup visits
- * the rows in request order, once per {@link Pass}, and stores each result without allocating. It
- * can pause before any row and resume on another thread. {@link RowResolver} resolves rows from
- * local replicas, {@link TimestampRouter} forwards rows to other Whence nodes, and {@link
- * BrokerFallback} resolves the remaining rows on the Kafka brokers.
+ * Executes one ResolveTimestamp request. The result for one partition of one query is called a
+ * <i>row</i>. The lookup visits the rows in request order, once per {@link Pass}, and stores each
+ * result without allocating. It can pause before any row and resume on another thread. {@link
+ * RowResolver} resolves rows from local replicas, {@link TimestampRouter} forwards rows to other
+ * Whence nodes, and {@link BrokerFallback} resolves the remaining rows on the Kafka brokers.
  *
  * <p>If a result may depend on records that are not replicated yet, the request runs a
  * confirmation: it fetches the log end offsets from the leaders and waits for the replicas to reach
- * them. A partition that needs a confirmation is <i>deferred</i>, and its results are provisional until the confirmation completes. The time since a replica or a cached partition list was last checked with Kafka is its <i>staleness</i>. {@link PartitionLookups} describes the full
- * sequence.
+ * them. A partition that needs a confirmation is <i>deferred</i>, and its results are provisional
+ * until the confirmation completes. The time since a replica or a cached partition list was last
+ * checked with Kafka is its <i>staleness</i>. {@link PartitionLookups} describes the full sequence.
  *
  * <p>Not thread-safe.
  */
 public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   /**
-   * A request with more rows than this needs tens of KiB of buffers. Such a request yields before acquiring the buffers, so that the scheduler can limit the number of concurrent large requests.
+   * A request with more rows than this needs tens of KiB of buffers. Such a request yields before
+   * acquiring the buffers, so that the scheduler can limit the number of concurrent large requests.
    */
   static final int LARGE_REQUEST_ROWS = 256;
 
   /** The maximum number of partitions in a confirmation that runs on the event loop thread. */
-  private static final int MAX_CONFIRMED_ON_LOOP = 2_048;
+  private static final int MAX_PARTITIONS_TO_CONFIRM_ON_EVENT_LOOP = 2_048;
 
-  /** The estimated memory for one row: its result, log snapshot, encoded form and confirmation state. */
+  /**
+   * The estimated memory for one row: its result, log snapshot, encoded form and confirmation
+   * state.
+   */
   private static final long BYTES_PER_ROW = 256;
 
   private enum Pass {
     /**
-     * Anticipates which partitions will need a confirmation, so that the confirmation can be started early and run concurrently with the next pass.
+     * Anticipates which partitions will need a confirmation, so that the confirmation can be
+     * started early and run concurrently with the next pass.
      */
     ANTICIPATE,
     /** Looks up every row. */
@@ -77,12 +83,12 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private final Workspaces workspaces;
   private final LookupOptions options;
   private @Nullable RowBatch batch;
-  private @Nullable RowResolver rows;
+  private @Nullable RowResolver rowResolver;
   private @Nullable TimestampRouter router;
   private OptionalLong streamTag = OptionalLong.empty();
   private TimestampQueries queries;
   private @Nullable PartitionLookups lookups;
-  private boolean topicsChecked;
+  private boolean partitionListsRefreshed;
   private @Nullable Workspace workspace;
   private boolean mayUseLargeBuffers;
   private boolean onWorker;
@@ -104,7 +110,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     queries = new TimestampQueries(request, scope);
     long maxStalenessMs =
         request.hasMaxStalenessMs()
-            ? QueryChecks.requireStaleness(request.getMaxStalenessMs())
+            ? QueryChecks.requireValidMaxStaleness(request.getMaxStalenessMs())
             : LookupOptions.ANY_STALENESS;
     ScanLimits limits = ScanProtos.limits(request.getScan());
     options =
@@ -118,7 +124,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
             true);
   }
 
-  /** Creates a lookup for the streaming RPC, whose response carries the request's correlation tag. */
+  /**
+   * Creates a lookup for the streaming RPC, whose response carries the request's correlation tag.
+   */
   public static TimestampLookup streamed(
       PartitionResolver resolver,
       StreamResolveTimestampRequest message,
@@ -133,73 +141,79 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   @Override
-  public Step advance(TimeSlice slice) {
-    Step step = workspace == null ? prepare(slice) : Step.DONE;
-    if (step != Step.DONE) {
+  public AdvanceStatus advance(TimeSlice slice) {
+    AdvanceStatus step = workspace == null ? prepare(slice) : AdvanceStatus.DONE;
+    if (step != AdvanceStatus.DONE) {
       return step;
     }
     do {
       step = runPass(slice);
-      if (step == Step.DONE) {
-        step = pass == Pass.ANTICIPATE ? endPrediction(slice) : endResolution(slice);
+      if (step == AdvanceStatus.DONE) {
+        step = pass == Pass.ANTICIPATE ? endAnticipatePass(slice) : endResolution(slice);
       }
-    } while (step == Step.DONE && writer == null);
+    } while (step == AdvanceStatus.DONE && writer == null);
     // Wait for a running confirmation before requesting a worker. The scheduler may reset a task
     // that is waiting for a worker, which would discard the confirmation.
-    return step == Step.NEEDS_IO && !onWorker && reads().isConfirming() ? Step.WAITING : step;
+    return step == AdvanceStatus.NEEDS_IO && !onWorker && reads().isConfirming()
+        ? AdvanceStatus.WAITING
+        : step;
   }
 
-  private Step runPass(TimeSlice slice) {
+  private AdvanceStatus runPass(TimeSlice slice) {
     for (; nextQuery < request.getQueriesCount(); nextQuery++, nextIndex = 0) {
-      Step step = visit(queries.rows(nextQuery, reads()), slice);
-      if (step != Step.DONE) {
+      AdvanceStatus step = runPassForQuery(queries.rows(nextQuery, reads()), slice);
+      if (step != AdvanceStatus.DONE) {
         return step;
       }
     }
-    return Step.DONE;
+    return AdvanceStatus.DONE;
   }
 
-  private Step endPrediction(TimeSlice slice) {
+  private AdvanceStatus endAnticipatePass(TimeSlice slice) {
     if (reads().awaitsConfirmation()) {
       if (!mayConfirm(slice)) {
-        return Step.NEEDS_IO;
+        return AdvanceStatus.NEEDS_IO;
       }
-      var unused = awaited();
+      var unused = awaitedFuture();
     }
     beginPass(Pass.RESOLVE);
-    return Step.DONE;
+    return AdvanceStatus.DONE;
   }
 
   /**
-   * Returns whether this thread may run the confirmation. Starting a confirmation and processing its outcome cannot be split into time slices. A confirmation of very many partitions must therefore run on a worker thread instead of the event loop.
+   * Returns whether this thread may run the confirmation. Starting a confirmation and processing
+   * its outcome cannot be split into time slices. A confirmation of very many partitions must
+   * therefore run on a worker thread instead of the event loop.
    */
   private boolean mayConfirm(TimeSlice slice) {
     return onWorker
         || reads().hasStartedConfirmation()
         || (slice.allowsWait()
-            && reads().deferredCount() <= MAX_CONFIRMED_ON_LOOP
+            && reads().deferredCount() <= MAX_PARTITIONS_TO_CONFIRM_ON_EVENT_LOOP
             && (router == null || !router.hasPending()));
   }
 
   /** Completes the response, or begins another pass. */
-  private Step endResolution(TimeSlice slice) {
-    if ((router != null && router.hasPending()) || rows().needsBrokers()) {
-      return Step.NEEDS_IO;
+  private AdvanceStatus endResolution(TimeSlice slice) {
+    if ((router != null && router.hasPending()) || rowResolver().needsBrokers()) {
+      return AdvanceStatus.NEEDS_IO;
     }
     if (reads().awaitsConfirmation()) {
       if (!mayConfirm(slice)) {
-        return Step.NEEDS_IO;
+        return AdvanceStatus.NEEDS_IO;
       }
-      if (!awaited().isDone()) {
+      if (!awaitedFuture().isDone()) {
         // Provisional results usually remain valid, so they are encoded during the wait.
-        return !reads().hasProvisionalResults() || write(slice) ? Step.WAITING : Step.YIELD;
+        return !reads().hasProvisionalResults() || write(slice)
+            ? AdvanceStatus.WAITING
+            : AdvanceStatus.YIELD;
       }
       if (!lookups().applyConfirmation()) {
         beginPass(Pass.REPEAT);
-        return Step.DONE;
+        return AdvanceStatus.DONE;
       }
     }
-    return write(slice) ? Step.DONE : Step.YIELD;
+    return write(slice) ? AdvanceStatus.DONE : AdvanceStatus.YIELD;
   }
 
   /** Returns false if the time slice ended before the response was complete. */
@@ -208,13 +222,14 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       requireWorkspace().tally().clear();
       requireWorkspace().encoder().begin(reads().source().name(), scope.serverTimeMs());
       writer =
-          new TimestampResponseWriter(requireWorkspace(), queries.planned(), request.getColumnar());
+          new TimestampResponseWriter(
+              requireWorkspace(), queries.queriesWithRows(), request.getColumnar());
     }
     return writer.write(scope, slice);
   }
 
   @Override
-  public CompletableFuture<?> awaited() {
+  public CompletableFuture<?> awaitedFuture() {
     BrokerWait wait = scope.brokerWait();
     return lookups()
         .startConfirmation(onWorker ? wait : wait.resumingOn(scope.currentLoop().get()));
@@ -225,21 +240,22 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     scope.cancellation().check();
     onWorker = true;
     mayUseLargeBuffers = true;
-    // A worker may block on file I/O, so advance() returns early only when it needs a network request.
-    Step step = advance(TimeSlice.unlimited());
-    if (step == Step.DONE) {
+    // A worker may block on file I/O, so advance() returns early only when it needs a network
+    // request.
+    AdvanceStatus step = advance(TimeSlice.unlimited());
+    if (step == AdvanceStatus.DONE) {
       return Uni.createFrom().voidItem();
     }
     if (workspace == null) {
-      return checkTopics().chain(this::finish);
+      return refreshPartitionLists().chain(this::finish);
     }
-    if (step == Step.WAITING) {
-      return scope.brokerWait().after(awaited()).chain(this::finish);
+    if (step == AdvanceStatus.WAITING) {
+      return scope.brokerWait().after(awaitedFuture()).chain(this::finish);
     }
     if (router != null && router.hasPending()) {
       return router.resolve(request, scope, requireWorkspace().results()).chain(this::finish);
     }
-    return rows()
+    return rowResolver()
         .resolveOnBrokers(queries.lookups(reads()))
         .invoke(() -> beginPass(Pass.REPEAT))
         .chain(this::finish);
@@ -249,7 +265,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
    * Refreshes the partition lists that exceed the request's staleness limit, and restarts the
    * lookup.
    */
-  private Uni<?> checkTopics() {
+  private Uni<?> refreshPartitionLists() {
     MetadataCheck check = new MetadataCheck(options.maxStalenessMs(), true);
     return PartitionLookups.open(
             reads().source(), options, check, queries.topicsNeedingPartitionCount())
@@ -257,7 +273,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
             opened -> {
               reset();
               lookups = opened;
-              topicsChecked = true;
+              partitionListsRefreshed = true;
             });
   }
 
@@ -266,8 +282,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     requireWorkspace().tally().report(scope, queries.partitionCount());
     TimestampEncoder encoder = requireWorkspace().encoder();
     if (reads().source().eventTime().isPresent()) {
-      encoder.eventTimes(
-          ClockFields.of(
+      encoder.writeEventTimeFields(
+          EventTimeFields.of(
               reads().source(), request.getQueriesList().stream().map(query -> query.getTopic())));
     }
     EncodedMessage message =
@@ -279,9 +295,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   public void reset() {
     releaseWorkspace();
     lookups = null;
-    topicsChecked = false;
+    partitionListsRefreshed = false;
     router = null;
-    rows = null;
+    rowResolver = null;
     batch = null;
     writer = null;
     queries = new TimestampQueries(request, scope);
@@ -298,27 +314,27 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   /**
-   * Validates the request and acquires a workspace, which is a pooled set of buffers. Returns early if the task must yield or the
-   * topic metadata must be refreshed first.
+   * Validates the request and acquires a workspace, which is a pooled set of buffers. Returns early
+   * if the task must yield or the topic metadata must be refreshed first.
    */
-  private Step prepare(TimeSlice slice) {
+  private AdvanceStatus prepare(TimeSlice slice) {
     if (mustYieldForLargeBuffers(request.getQueriesCount())
         || !queries.validate(slice)
         || !queries.countPartitions(reads(), slice)
         || mustYieldForLargeBuffers(queries.partitionCount())) {
-      return Step.YIELD;
+      return AdvanceStatus.YIELD;
     }
-    if (queries.needsPartitionListRefresh() && !topicsChecked) {
-      return Step.NEEDS_IO;
+    if (queries.needsPartitionListRefresh() && !partitionListsRefreshed) {
+      return AdvanceStatus.NEEDS_IO;
     }
     if (queries.partitionCount() > LARGE_REQUEST_ROWS) {
       // Reject a large request if too many earlier responses have not been read by clients yet.
-      Optional<String> overloadReason = scope.caller().connection().unread().rejection();
+      Optional<String> overloadReason = scope.caller().connection().unreadResponses().rejection();
       if (overloadReason.isPresent()) {
         throw Overload.error(overloadReason.get(), 0);
       }
     }
-    workspace = workspaces.take();
+    workspace = workspaces.acquire();
     workspace.results().reset(queries.partitionCount());
     reads().useTable(requireWorkspace().snapshots(), queries.partitionCount());
     Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
@@ -326,11 +342,15 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     IsolationLevel isolation = options.isolation();
     batch =
         new RowBatch(
-            resolver, reads(), requireWorkspace(), isolation, queries.areDistinct(reads()));
-    rows =
+            resolver,
+            reads(),
+            requireWorkspace(),
+            isolation,
+            queries.hasNoDuplicatePartitions(reads()));
+    rowResolver =
         new RowResolver(resolver, scope, lookups(), requireWorkspace().results(), isolation, batch);
     beginPass(reads().usesBrokers() ? Pass.ANTICIPATE : Pass.RESOLVE);
-    return Step.DONE;
+    return AdvanceStatus.DONE;
   }
 
   private boolean mustYieldForLargeBuffers(int size) {
@@ -347,18 +367,18 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     nextIndex = 0;
   }
 
-  private Step visit(QueryRows query, TimeSlice slice) {
+  private AdvanceStatus runPassForQuery(QueryRows query, TimeSlice slice) {
     if (nextIndex == 0 && scope.shouldYield(slice)) {
-      return Step.YIELD;
+      return AdvanceStatus.YIELD;
     }
     return switch (pass) {
-      case ANTICIPATE -> predictConfirmations(query, slice);
+      case ANTICIPATE -> anticipateConfirmations(query, slice);
       case RESOLVE -> resolve(query, slice);
-      case REPEAT -> repeat(query, slice);
+      case REPEAT -> repeatOutdatedLookups(query, slice);
     };
   }
 
-  private Step predictConfirmations(QueryRows query, TimeSlice slice) {
+  private AdvanceStatus anticipateConfirmations(QueryRows query, TimeSlice slice) {
     int[] localPartitions = requireWorkspace().partitions();
     while (nextIndex < query.count()) {
       int count = 0;
@@ -366,25 +386,26 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
           nextIndex < end;
           nextIndex++) {
         localPartitions[count] = query.partition(nextIndex);
-        count += router != null && router.forwards(query, localPartitions[count]) ? 0 : 1;
+        count += router != null && router.isForwarded(query, localPartitions[count]) ? 0 : 1;
       }
       query
           .topic()
-          .deferIfConfirmationLikely(localPartitions, count, query.target().position(), options.isolation());
+          .deferIfConfirmationLikely(
+              localPartitions, count, query.target().position(), options.isolation());
       if (nextIndex < query.count()) {
-        slice.checkNext();
+        slice.forceNextCheck();
         if (scope.shouldYield(slice)) {
-          return Step.YIELD;
+          return AdvanceStatus.YIELD;
         }
       }
     }
-    return Step.DONE;
+    return AdvanceStatus.DONE;
   }
 
-  private Step resolve(QueryRows query, TimeSlice slice) {
+  private AdvanceStatus resolve(QueryRows query, TimeSlice slice) {
     while (nextIndex < query.count()) {
       if (scope.shouldYield(slice)) {
-        return Step.YIELD;
+        return AdvanceStatus.YIELD;
       }
       int resolvedRowCount = batch().resolveFrom(query, nextIndex, router);
       if (resolvedRowCount > 0) {
@@ -393,10 +414,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       } else if (resolveRow(query, slice)) {
         nextIndex++;
       } else {
-        return Step.NEEDS_IO;
+        return AdvanceStatus.NEEDS_IO;
       }
     }
-    return Step.DONE;
+    return AdvanceStatus.DONE;
   }
 
   /** Returns false if the next row needs a worker. */
@@ -404,31 +425,31 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     int partition = query.partition(nextIndex);
     return (router != null && router.tryForward(query, partition, query.firstRow() + nextIndex))
         || query.topic().isOutdated(partition)
-        || rows().resolve(query, nextIndex, onWorker, slice);
+        || rowResolver().resolve(query, nextIndex, onWorker, slice);
   }
 
-  private Step repeat(QueryRows query, TimeSlice slice) {
+  private AdvanceStatus repeatOutdatedLookups(QueryRows query, TimeSlice slice) {
     TopicReads topic = query.topic();
     TimestampResults results = requireWorkspace().results();
     for (; nextIndex < query.count(); nextIndex++) {
       if (scope.shouldYield(slice)) {
-        return Step.YIELD;
+        return AdvanceStatus.YIELD;
       }
       int partition = query.partition(nextIndex);
       if (topic.isOutdated(partition)) {
-        if (!rows().resolve(query, nextIndex, onWorker, slice)) {
-          return Step.NEEDS_IO;
+        if (!rowResolver().resolve(query, nextIndex, onWorker, slice)) {
+          return AdvanceStatus.NEEDS_IO;
         }
       } else if (topic.isDeferred(partition)
           && results.message(query.firstRow() + nextIndex) == null) {
         results.stalenessMs[query.firstRow() + nextIndex] = topic.stalenessMs(partition);
       }
     }
-    return Step.DONE;
+    return AdvanceStatus.DONE;
   }
 
-  private RowResolver rows() {
-    return Objects.requireNonNull(rows, "the lookup has not been prepared");
+  private RowResolver rowResolver() {
+    return Objects.requireNonNull(rowResolver, "the lookup has not been prepared");
   }
 
   private RowBatch batch() {

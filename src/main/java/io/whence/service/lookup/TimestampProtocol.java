@@ -30,11 +30,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Forwards part of a timestamp request to another Whence node (a peer). Relative times are converted to absolute timestamps before forwarding. The peer is asked for a columnar response, which has one array per result field.
+ * Forwards part of a timestamp request to another Whence node (a peer). Relative times are
+ * converted to absolute timestamps before forwarding. The peer is asked for a columnar response,
+ * which has one array per result field.
  */
 record TimestampProtocol(ResolveTimestampRequest original)
-    implements HedgedRequests.Protocol<TimestampProtocol.Partition, List<TimestampProtocol.Cell>> {
-  /** Identifies one query's result for one partition. {@code number} is the row's index in this node's {@link TimestampResults}. */
+    implements HedgedRequests.Protocol<
+        TimestampProtocol.Partition, List<TimestampProtocol.PeerRowResult>> {
+  /**
+   * Identifies one query's result for one partition. {@code number} is the row's index in this
+   * node's {@link TimestampResults}.
+   */
   record Row(QueryRows query, int number) {}
 
   /**
@@ -43,14 +49,17 @@ record TimestampProtocol(ResolveTimestampRequest original)
    */
   record Partition(TopicInfo topic, int number, List<Member> replicas, List<Row> rows) {}
 
-  /** The peer's result for one row, which is stored at {@code index} in each of the column arrays. */
-  record Cell(TimestampColumns columns, int index) {
+  /**
+   * The peer's result for one row, which is stored at {@code index} in each of the column arrays.
+   */
+  record PeerRowResult(TimestampColumns columns, int index) {
     boolean isFailed() {
       return columns.getOutcomeValue(index) == Outcome.OUTCOME_FAILED_VALUE;
     }
 
     PartitionError error() {
-      List<Integer> failedIndexes = Lists.transform(columns.getErrorsList(), IndexedError::getIndex);
+      List<Integer> failedIndexes =
+          Lists.transform(columns.getErrorsList(), IndexedError::getIndex);
       return columns.getErrors(Collections.binarySearch(failedIndexes, index)).getError();
     }
   }
@@ -61,7 +70,7 @@ record TimestampProtocol(ResolveTimestampRequest original)
   }
 
   @Override
-  public CompletableFuture<List<List<Cell>>> send(
+  public CompletableFuture<List<List<PeerRowResult>>> send(
       Peer peer, List<Partition> partitions, Duration timeout) {
     ResolveTimestampRequest.Builder request =
         original.toBuilder()
@@ -91,7 +100,7 @@ record TimestampProtocol(ResolveTimestampRequest original)
             PeerMethod.TIMESTAMPS,
             ForwardedTimestamps.newBuilder().addAllTopics(topics).setRequest(request).build(),
             timeout)
-        .thenApply(bytes -> cells(parse(bytes), partitions, queryIndexes));
+        .thenApply(bytes -> splitByPartition(parse(bytes), partitions, queryIndexes));
   }
 
   private static Position position(QueryRows query) {
@@ -108,18 +117,20 @@ record TimestampProtocol(ResolveTimestampRequest original)
     }
   }
 
-  private static List<List<Cell>> cells(
+  private static List<List<PeerRowResult>> splitByPartition(
       ResolveTimestampResponse response,
       List<Partition> partitions,
       IdentityHashMap<QueryRows, Integer> queryIndexes) {
     int[] nextIndexByQuery = new int[queryIndexes.size()];
-    List<List<Cell>> resultsByPartition = new ArrayList<>(partitions.size());
+    List<List<PeerRowResult>> resultsByPartition = new ArrayList<>(partitions.size());
     for (Partition partition : partitions) {
-      List<Cell> peerResults = new ArrayList<>(partition.rows().size());
+      List<PeerRowResult> peerResults = new ArrayList<>(partition.rows().size());
       for (Row row : partition.rows()) {
         int query = Objects.requireNonNull(queryIndexes.get(row.query()));
         TimestampColumns columns = response.getResults(query).getColumns();
-        peerResults.add(new Cell(columns, Objects.checkIndex(nextIndexByQuery[query]++, columns.getOutcomeCount())));
+        peerResults.add(
+            new PeerRowResult(
+                columns, Objects.checkIndex(nextIndexByQuery[query]++, columns.getOutcomeCount())));
       }
       resultsByPartition.add(peerResults);
     }
@@ -127,8 +138,8 @@ record TimestampProtocol(ResolveTimestampRequest original)
   }
 
   @Override
-  public boolean isComplete(List<Cell> peerResults) {
-    for (Cell peerResult : peerResults) {
+  public boolean isComplete(List<PeerRowResult> peerResults) {
+    for (PeerRowResult peerResult : peerResults) {
       if (peerResult.isFailed()) {
         return false;
       }

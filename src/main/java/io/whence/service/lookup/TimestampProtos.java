@@ -13,7 +13,8 @@ import io.whence.v1.TimestampAnswer;
  * Converts the results of timestamp lookups to protobuf messages. Immutable.
  *
  * @param serverTimeMs the server's clock, in epoch milliseconds
- * @param stalenessMs the time since the replica that served the lookup was last known to be up to date with its leader
+ * @param stalenessMs the time since the replica that served the lookup was last known to be up to
+ *     date with its leader
  */
 public record TimestampProtos(long serverTimeMs, long stalenessMs) {
 
@@ -23,7 +24,7 @@ public record TimestampProtos(long serverTimeMs, long stalenessMs) {
             .setPartition(partition)
             .setOutcome(Protos.outcome(resolution.outcome()))
             .setBounds(Protos.bounds(resolution.bounds()))
-            .setStartCut(resolution.startCut())
+            .setStartCut(resolution.affectedByDeletion())
             .setOrigin(Protos.origin(resolution.origin()))
             .setStalenessMs(stalenessMs);
     if (target.position() instanceof Position.AllAfter) {
@@ -52,7 +53,11 @@ public record TimestampProtos(long serverTimeMs, long stalenessMs) {
         .build();
   }
 
-  /** Returns {@code timestampMs - targetMs}, clamped to the range of a long. The difference can overflow, because a request that sets {@code allow_unusual_time} may use any long as its target timestamp. */
+  /**
+   * Returns {@code timestampMs - targetMs}, clamped to the range of a long. The difference can
+   * overflow, because a request that sets {@code allow_unusual_time} may use any long as its target
+   * timestamp.
+   */
   static long distance(long timestampMs, long targetMs) {
     long distance = timestampMs - targetMs;
     boolean overflow = ((timestampMs ^ targetMs) & (timestampMs ^ distance)) < 0;

@@ -20,11 +20,13 @@ import java.util.stream.Stream;
 
 /**
  * Validates the queries of a ResolveTimestamp request and counts their partitions before any
- * lookup, so that rejecting a request is cheap. Both steps run on an event loop in short time slices: they pause when a slice ends, and resume later. Not thread-safe.
+ * lookup, so that rejecting a request is cheap. Both steps run on an event loop in short time
+ * slices: they pause when a slice ends, and resume later. Not thread-safe.
  */
 final class TimestampQueries {
   /**
-   * After validating a query with more partitions than this, check whether the time slice has ended, because such a query is slow to validate.
+   * After validating a query with more partitions than this, check whether the time slice has
+   * ended, because such a query is slow to validate.
    */
   private static final int MANY_PARTITIONS = 64;
 
@@ -33,11 +35,11 @@ final class TimestampQueries {
   private final TimePoints times;
   private final PartitionBudget budget;
   private Target[] targets = new Target[1];
-  private final List<QueryRows> planned = new ArrayList<>(1);
+  private final List<QueryRows> queriesWithRows = new ArrayList<>(1);
   private int rowCount;
   private int validatedQueries;
   private int countedQueries;
-  private boolean ascending = true;
+  private boolean partitionListsAreAscending = true;
   private boolean needsPartitionListRefresh;
 
   TimestampQueries(ResolveTimestampRequest request, CallScope scope) {
@@ -47,7 +49,7 @@ final class TimestampQueries {
     if (queries.size() > limit) {
       throw BadRequests.tooMany(FieldPath.of("queries", limit), limit + 1L, limit, "partitions");
     }
-    QueryChecks.requireSome(queries, "queries");
+    QueryChecks.requireNonEmpty(queries, "queries");
     times = new TimePoints(scope.serverTimeMs(), request.getAllowUnusualTime());
     budget = new PartitionBudget(limit, "partitions");
   }
@@ -67,7 +69,7 @@ final class TimestampQueries {
       }
       targets[validatedQueries] = Target.of(query.getPosition(), times, field.child("position"));
       if (query.getPartitionsCount() > MANY_PARTITIONS) {
-        slice.checkNext();
+        slice.forceNextCheck();
       }
     }
     return true;
@@ -81,7 +83,9 @@ final class TimestampQueries {
       }
       TimestampQuery query = queries.get(countedQueries);
       TopicReads topic = reads.topic(query.getTopic());
-      budget.take(topic.cost(query.getPartitionsCount()), FieldPath.of("queries", countedQueries));
+      budget.add(
+          topic.queriedPartitionCount(query.getPartitionsCount()),
+          FieldPath.of("queries", countedQueries));
       needsPartitionListRefresh |= usesPartitionList(query) && topic.needsPartitionListRefresh();
     }
     return true;
@@ -99,7 +103,10 @@ final class TimestampQueries {
     return needsPartitionListRefresh;
   }
 
-  /** Lists the topics of the queries that select all partitions or specify an expected partition count. */
+  /**
+   * Lists the topics of the queries that select all partitions or specify an expected partition
+   * count.
+   */
   List<String> topicsNeedingPartitionCount() {
     return queries.stream()
         .filter(TimestampQueries::usesPartitionList)
@@ -108,29 +115,35 @@ final class TimestampQueries {
   }
 
   int partitionCount() {
-    return budget.taken();
-  }
-
-  /** Returns true if the request is known to contain no partition twice. The check is conservative: it also returns false if a partition list is unsorted or a topic is repeated. Call it after {@link #countPartitions}. */
-  boolean areDistinct(PartitionReads reads) {
-    return ascending && reads.topicCount() == queries.size();
+    return budget.total();
   }
 
   /**
-   * Returns a query's result rows, one per partition. The rows are assigned on first access, so the queries must first be accessed in request order.
+   * Returns true if the request is known to contain no partition twice. The check is conservative:
+   * it also returns false if a partition list is unsorted or a topic is repeated. Call it after
+   * {@link #countPartitions}.
+   */
+  boolean hasNoDuplicatePartitions(PartitionReads reads) {
+    return partitionListsAreAscending && reads.topicCount() == queries.size();
+  }
+
+  /**
+   * Returns a query's result rows, one per partition. The rows are assigned on first access, so the
+   * queries must first be accessed in request order.
    */
   QueryRows rows(int index, PartitionReads reads) {
-    if (index == planned.size()) {
+    if (index == queriesWithRows.size()) {
       TimestampQuery query = queries.get(index);
-      planned.add(QueryRows.of(query, targets[index], reads.topic(query.getTopic()), rowCount));
-      rowCount += planned.get(index).count();
+      queriesWithRows.add(
+          QueryRows.of(query, targets[index], reads.topic(query.getTopic()), rowCount));
+      rowCount += queriesWithRows.get(index).count();
     }
-    return planned.get(index);
+    return queriesWithRows.get(index);
   }
 
   /** Returns the queries that {@link #rows} has assigned rows to so far. */
-  List<QueryRows> planned() {
-    return planned;
+  List<QueryRows> queriesWithRows() {
+    return queriesWithRows;
   }
 
   /** Lists every lookup of the request. */
@@ -152,7 +165,7 @@ final class TimestampQueries {
    */
   private void requirePartitions(TimestampQuery query, FieldPath field) {
     for (int i = 0; i < query.getPartitionsCount(); i++) {
-      ascending &= i == 0 || query.getPartitions(i - 1) < query.getPartitions(i);
+      partitionListsAreAscending &= i == 0 || query.getPartitions(i - 1) < query.getPartitions(i);
       if (query.getPartitions(i) < 0) {
         QueryChecks.requirePartition(query.getPartitions(i), field.child("partitions", i));
       }

@@ -7,17 +7,19 @@ import io.whence.v1.PartitionError;
 import java.util.List;
 
 /**
- * Encodes the results of a ResolveTimestamp request and counts them for metrics. A row is one query's result for one partition. The writer runs on an event loop in short time slices: it pauses when a slice ends, and resumes later. Not thread-safe.
+ * Encodes the results of a ResolveTimestamp request and counts them for metrics. A row is one
+ * query's result for one partition. The writer runs on an event loop in short time slices: it
+ * pauses when a slice ends, and resumes later. Not thread-safe.
  */
 final class TimestampResponseWriter {
   /** The number of rows to encode between checks of whether to yield the event loop. */
-  private static final int ROWS_PER_UNIT = 8;
+  private static final int ROWS_PER_YIELD_CHECK = 8;
 
   private final Workspace workspace;
   private final List<QueryRows> queries;
   private final boolean columnar;
   private int nextQuery;
-  private int nextIndex;
+  private int nextRowInQuery;
 
   TimestampResponseWriter(Workspace workspace, List<QueryRows> queries, boolean columnar) {
     this.workspace = workspace;
@@ -34,39 +36,40 @@ final class TimestampResponseWriter {
         return false;
       }
       QueryRows query = queries.get(nextQuery);
-      if (nextIndex == 0) {
-        begin(query);
+      if (nextRowInQuery == 0) {
+        beginQueryResult(query);
       }
-      int end = Math.min(query.count(), nextIndex + ROWS_PER_UNIT);
-      writeRows(query.target(), query.firstRow() + nextIndex, query.firstRow() + end);
-      nextIndex = end;
+      int end = Math.min(query.count(), nextRowInQuery + ROWS_PER_YIELD_CHECK);
+      writeRows(query.target(), query.firstRow() + nextRowInQuery, query.firstRow() + end);
+      nextRowInQuery = end;
       if (end == query.count()) {
         if (query.partitionCount().isPresent()) {
-          workspace.encoder().partitionListAge(query.topic().partitionListAgeMs());
+          workspace.encoder().writePartitionListAge(query.topic().partitionListAgeMs());
         }
         workspace.encoder().endResult();
         nextQuery++;
-        nextIndex = 0;
+        nextRowInQuery = 0;
       }
     }
     return true;
   }
 
-  private void begin(QueryRows query) {
+  private void beginQueryResult(QueryRows query) {
     TimestampEncoder encoder = workspace.encoder();
     encoder.beginResult(nextQuery, query.query().getTopic(), query.target());
     if (query.partitionCount().isPresent()) {
-      encoder.partitionCount(query.partitionCount().getAsInt());
+      encoder.writePartitionCount(query.partitionCount().getAsInt());
     }
     int end = query.firstRow() + query.count();
     boolean hasCompactionCheckAges =
         workspace.results().setCompactionCheckAges(query.topic(), query.firstRow(), end);
     PartitionError error = query.error();
     if (error != null) {
-      encoder.failedResult(error);
-      workspace.tally().failed(query.target().kind());
+      encoder.writeQueryError(error);
+      workspace.tally().countFailure(query.target().kind());
     } else if (columnar) {
-      encoder.columns(workspace.results(), query.firstRow(), end, query.target(), hasCompactionCheckAges);
+      encoder.writeColumns(
+          workspace.results(), query.firstRow(), end, query.target(), hasCompactionCheckAges);
     }
   }
 
@@ -76,7 +79,7 @@ final class TimestampResponseWriter {
     if (!columnar) {
       TimestampEncoder encoder = workspace.encoder();
       for (int row = first; row < end; row++) {
-        encoder.answer(rows, row, target);
+        encoder.writeAnswer(rows, row, target);
       }
     }
   }

@@ -19,8 +19,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of one ResolveTimestamp request, with one row per queried partition. Rows are indexed in request
- * order, but can be filled in any order. Each array corresponds to a field of the {@code TimestampColumns} protobuf message, and enum values are stored as their protobuf numbers. An instance is reused between requests. Not thread-safe.
+ * The results of one ResolveTimestamp request, with one row per queried partition. Rows are indexed
+ * in request order, but can be filled in any order. Each array corresponds to a field of the {@code
+ * TimestampColumns} protobuf message, and enum values are stored as their protobuf numbers. An
+ * instance is reused between requests. Not thread-safe.
  */
 final class TimestampResults {
   private static final byte NO_RECORD = 0;
@@ -39,7 +41,7 @@ final class TimestampResults {
   long[] endOffset = {};
 
   /** 1 if records that were deleted from the start of the log could have changed the result. */
-  byte[] startCut = {};
+  byte[] affectedByDeletedRecords = {};
 
   /** For an all_after query, the lowest offset from which no record is older than the target. */
   long[] boundaryOffset = {};
@@ -53,7 +55,7 @@ final class TimestampResults {
   /** The time since the replica of a compacted partition was last compared with its leader. */
   long[] compactionCheckAgeMs = {};
 
-  private byte[] content = {};
+  private byte[] rowKind = {};
   private final Map<Integer, TimestampAnswer> messages = new HashMap<>();
 
   /** Sizes the columns for a request. Every row must be set before it is read. */
@@ -69,34 +71,34 @@ final class TimestampResults {
       leaderEpoch = new int[rows];
       logStartOffset = new long[rows];
       endOffset = new long[rows];
-      startCut = new byte[rows];
+      affectedByDeletedRecords = new byte[rows];
       boundaryOffset = new long[rows];
       origin = new byte[rows];
       stalenessMs = new long[rows];
       compactionCheckAgeMs = new long[rows];
-      content = new byte[rows];
+      rowKind = new byte[rows];
     }
   }
 
   int capacity() {
-    return content.length;
+    return rowKind.length;
   }
 
   /** Stores a local result without allocating. */
   void set(int row, int partitionNumber, PositionResult answer, long replicaStalenessMs) {
     boolean hasRecord = answer.hasRecord();
-    content[row] = hasRecord ? HAS_RECORD : NO_RECORD;
+    rowKind[row] = hasRecord ? HAS_RECORD : NO_RECORD;
     partition[row] = partitionNumber;
     outcome[row] = (byte) Protos.outcome(answer.outcome()).getNumber();
     offset[row] = answer.outcome() == Outcome.FOUND ? answer.offset() : UNSET;
     recordOffset[row] = hasRecord ? answer.recordOffset() : UNSET;
-    timestampMs[row] = hasRecord ? Math.max(UNSET, answer.recordMs()) : UNSET;
+    timestampMs[row] = hasRecord ? Math.max(UNSET, answer.recordTimestampMs()) : UNSET;
     timestampType[row] =
         hasRecord ? (byte) Protos.timestampType(answer.timestampType()).getNumber() : 0;
     leaderEpoch[row] = hasRecord ? Math.max(UNSET, answer.leaderEpoch()) : UNSET;
     logStartOffset[row] = answer.logStartOffset();
     endOffset[row] = answer.endOffset();
-    startCut[row] = toByte(answer.isStartCut());
+    affectedByDeletedRecords[row] = toByte(answer.isAffectedByDeletion());
     boundaryOffset[row] = answer.boundaryOffset();
     origin[row] = (byte) Protos.origin(answer.origin()).getNumber();
     stalenessMs[row] = replicaStalenessMs;
@@ -104,18 +106,19 @@ final class TimestampResults {
   }
 
   /**
-   * Copies the results of a batch search into {@code count} rows, starting at row {@code first}. The partition and staleness columns are not written. Rows
-   * that the batch did not resolve must be set afterwards.
+   * Copies the results of a batch search into {@code count} rows, starting at row {@code first}.
+   * The partition and staleness columns are not written. Rows that the batch did not resolve must
+   * be set afterwards.
    */
   void set(int first, int count, SearchBatch batch, Position position) {
     int end = first + count;
     Arrays.fill(outcome, first, end, (byte) io.whence.v1.Outcome.OUTCOME_FOUND_VALUE);
     System.arraycopy(batch.logStartOffsets(), 0, logStartOffset, first, count);
     System.arraycopy(batch.endOffsets(), 0, endOffset, first, count);
-    Arrays.fill(startCut, first, end, (byte) 0);
+    Arrays.fill(affectedByDeletedRecords, first, end, (byte) 0);
     Arrays.fill(origin, first, end, (byte) Origin.ORIGIN_MEMORY_VALUE);
     if (position instanceof Position.Latest) {
-      Arrays.fill(content, first, end, NO_RECORD);
+      Arrays.fill(rowKind, first, end, NO_RECORD);
       System.arraycopy(batch.endOffsets(), 0, offset, first, count);
       Arrays.fill(recordOffset, first, end, UNSET);
       Arrays.fill(timestampMs, first, end, UNSET);
@@ -127,13 +130,15 @@ final class TimestampResults {
   }
 
   private void setRecords(int first, int count, SearchBatch batch) {
-    Arrays.fill(content, first, first + count, HAS_RECORD);
+    Arrays.fill(rowKind, first, first + count, HAS_RECORD);
     System.arraycopy(batch.offsets(), 0, offset, first, count);
     System.arraycopy(batch.offsets(), 0, recordOffset, first, count);
     System.arraycopy(batch.timestampsMs(), 0, timestampMs, first, count);
     System.arraycopy(batch.leaderEpochs(), 0, leaderEpoch, first, count);
     Arrays.fill(timestampType, first, first + count, (byte) TIMESTAMP_TYPE_CREATE_TIME_VALUE);
-    for (long logAppendTimeMask = batch.appendTimes(); logAppendTimeMask != 0; logAppendTimeMask &= logAppendTimeMask - 1) {
+    for (long logAppendTimeMask = batch.logAppendTimeMask();
+        logAppendTimeMask != 0;
+        logAppendTimeMask &= logAppendTimeMask - 1) {
       timestampType[first + Long.numberOfTrailingZeros(logAppendTimeMask)] =
           TIMESTAMP_TYPE_LOG_APPEND_TIME_VALUE;
     }
@@ -146,7 +151,7 @@ final class TimestampResults {
   void set(int row, TimestampAnswer answer) {
     messages.put(row, answer);
     RecordInfo record = answer.getRecord();
-    content[row] = HAS_MESSAGE;
+    rowKind[row] = HAS_MESSAGE;
     partition[row] = answer.getPartition();
     outcome[row] = (byte) answer.getOutcomeValue();
     offset[row] = answer.hasOffset() ? answer.getOffset() : UNSET;
@@ -156,7 +161,7 @@ final class TimestampResults {
     leaderEpoch[row] = record.hasLeaderEpoch() ? record.getLeaderEpoch() : UNSET;
     logStartOffset[row] = answer.hasBounds() ? answer.getBounds().getLogStartOffset() : UNSET;
     endOffset[row] = answer.hasBounds() ? answer.getBounds().getEndOffset() : UNSET;
-    startCut[row] = toByte(answer.getStartCut());
+    affectedByDeletedRecords[row] = toByte(answer.getStartCut());
     boundaryOffset[row] = answer.hasBoundaryOffset() ? answer.getBoundaryOffset() : UNSET;
     origin[row] = (byte) answer.getOriginValue();
     stalenessMs[row] = answer.hasStalenessMs() ? answer.getStalenessMs() : UNSET;
@@ -166,7 +171,7 @@ final class TimestampResults {
 
   /** Copies a successful result from another Whence node. */
   void setFromPeer(int row, TimestampColumns peerColumns, int index) {
-    content[row] = peerColumns.getRecordOffset(index) == UNSET ? NO_RECORD : HAS_RECORD;
+    rowKind[row] = peerColumns.getRecordOffset(index) == UNSET ? NO_RECORD : HAS_RECORD;
     partition[row] = peerColumns.getPartition(index);
     outcome[row] = (byte) peerColumns.getOutcomeValue(index);
     offset[row] = peerColumns.getOffset(index);
@@ -177,12 +182,14 @@ final class TimestampResults {
     logStartOffset[row] = peerColumns.getLogStartOffset(index);
     endOffset[row] = peerColumns.getEndOffset(index);
     stalenessMs[row] = peerColumns.getStalenessMs(index);
-    startCut[row] = toByte(peerColumns.getStartCut(index));
+    affectedByDeletedRecords[row] = toByte(peerColumns.getStartCut(index));
     boundaryOffset[row] =
         peerColumns.getBoundaryOffsetCount() == 0 ? UNSET : peerColumns.getBoundaryOffset(index);
     origin[row] = Origin.ORIGIN_PEER_VALUE;
     compactionCheckAgeMs[row] =
-        peerColumns.getCompactionCheckAgeMsCount() == 0 ? UNSET : peerColumns.getCompactionCheckAgeMs(index);
+        peerColumns.getCompactionCheckAgeMsCount() == 0
+            ? UNSET
+            : peerColumns.getCompactionCheckAgeMs(index);
   }
 
   /**
@@ -192,7 +199,7 @@ final class TimestampResults {
   boolean setCompactionCheckAges(TopicReads topic, int first, int end) {
     boolean anyRowHasAge = false;
     for (int row = first; row < end; row++) {
-      if (content[row] != HAS_MESSAGE && origin[row] != Origin.ORIGIN_PEER_VALUE) {
+      if (rowKind[row] != HAS_MESSAGE && origin[row] != Origin.ORIGIN_PEER_VALUE) {
         compactionCheckAgeMs[row] = topic.compactionCheckAgeMs(partition[row]);
       }
       anyRowHasAge |= compactionCheckAgeMs[row] != UNSET;
@@ -204,9 +211,12 @@ final class TimestampResults {
     return (byte) (value ? 1 : 0);
   }
 
-  /** Returns whether the row describes a record. Applies only to rows for which {@link #message} returns null. */
+  /**
+   * Returns whether the row describes a record. Applies only to rows for which {@link #message}
+   * returns null.
+   */
   boolean hasRecord(int row) {
-    return content[row] == HAS_RECORD;
+    return rowKind[row] == HAS_RECORD;
   }
 
   boolean hasMessages() {
@@ -215,6 +225,6 @@ final class TimestampResults {
 
   /** Returns the protobuf message that was stored for the row, or null if there is none. */
   @Nullable TimestampAnswer message(int row) {
-    return content[row] == HAS_MESSAGE ? messages.get(row) : null;
+    return rowKind[row] == HAS_MESSAGE ? messages.get(row) : null;
   }
 }

@@ -1,9 +1,9 @@
 package io.whence.service.lookup;
 
-import static io.whence.service.encoding.MessageBytes.beginShort;
-import static io.whence.service.encoding.MessageBytes.endShort;
-import static io.whence.service.encoding.MessageBytes.number;
-import static io.whence.service.encoding.MessageBytes.numberUnlessZero;
+import static io.whence.service.encoding.MessageBytes.beginShortMessage;
+import static io.whence.service.encoding.MessageBytes.endShortMessage;
+import static io.whence.service.encoding.MessageBytes.writeVarintField;
+import static io.whence.service.encoding.MessageBytes.writeVarintFieldUnlessZero;
 
 import io.whence.model.RecordStamp;
 import io.whence.model.TimeWindow;
@@ -26,11 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a {@link ResolveWindowResponse} directly into a buffer. The generated protobuf builders
- * would allocate five messages per partition. A response has one <i>result</i> per query, and each result has one <i>answer</i> per partition. Not thread-safe.
+ * would allocate five messages per partition. A response has one <i>result</i> per query, and each
+ * result has one <i>answer</i> per partition. Not thread-safe.
  */
 final class WindowEncoder {
-  /** The maximum encoded size of a {@link WindowAnswer}, which has 19 numeric fields and four nested messages. */
-  private static final int MAX_ANSWER_BYTES = 24 * MessageBytes.MAX_NUMBER_BYTES;
+  /**
+   * The maximum encoded size of a {@link WindowAnswer}, which has 19 numeric fields and four nested
+   * messages.
+   */
+  private static final int MAX_ANSWER_BYTES = 24 * MessageBytes.MAX_VARINT_FIELD_BYTES;
 
   private static final int TYPICAL_ANSWER_BYTES = 80;
 
@@ -38,9 +42,9 @@ final class WindowEncoder {
   private int resultStart;
 
   WindowEncoder(String source, long serverTimeMs, int answerCount) {
-    out.text(ResolveWindowResponse.SOURCE_FIELD_NUMBER, source);
-    out.ensure(MAX_ANSWER_BYTES + answerCount * TYPICAL_ANSWER_BYTES);
-    out.numberUnlessZero(ResolveWindowResponse.SERVER_TIME_MS_FIELD_NUMBER, serverTimeMs);
+    out.writeString(ResolveWindowResponse.SOURCE_FIELD_NUMBER, source);
+    out.ensureCapacity(MAX_ANSWER_BYTES + answerCount * TYPICAL_ANSWER_BYTES);
+    out.writeVarintFieldUnlessZero(ResolveWindowResponse.SERVER_TIME_MS_FIELD_NUMBER, serverTimeMs);
   }
 
   void beginResult(int queryIndex, String topic, TimeWindow window, OptionalInt partitionCount) {
@@ -51,12 +55,12 @@ final class WindowEncoder {
             .setFromMs(window.fromMs())
             .setToMs(window.toMs());
     partitionCount.ifPresent(header::setPartitionCount);
-    resultStart = out.beginLong(ResolveWindowResponse.RESULTS_FIELD_NUMBER);
-    out.fields(header.build());
+    resultStart = out.beginLengthDelimited(ResolveWindowResponse.RESULTS_FIELD_NUMBER);
+    out.writeFields(header.build());
   }
 
-  void failedAnswer(int partition, PartitionError error) {
-    out.message(
+  void writePartitionError(int partition, PartitionError error) {
+    out.writeMessage(
         WindowQueryResult.ANSWERS_FIELD_NUMBER,
         WindowAnswer.newBuilder()
             .setPartition(partition)
@@ -65,84 +69,106 @@ final class WindowEncoder {
             .build());
   }
 
-  /** Writes the answer for one partition. The output is identical to that of the generated classes. */
-  void answer(
+  /**
+   * Writes the answer for one partition. The output is identical to that of the generated classes.
+   */
+  void writeAnswer(
       int partition,
       Bounded<WindowResolution> result,
       long stalenessMs,
       long compactionCheckAgeMs) {
     int bodyStart = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
-    fields(partition, result.value(), stalenessMs, bodyStart);
+    writeAnswerFields(partition, result.value(), stalenessMs, bodyStart);
     ScanProtos.bounded(result)
-        .ifPresent(bounded -> out.message(WindowAnswer.BOUNDED_FIELD_NUMBER, bounded));
-    age(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionCheckAgeMs);
+        .ifPresent(bounded -> out.writeMessage(WindowAnswer.BOUNDED_FIELD_NUMBER, bounded));
+    writeAgeIfPresent(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionCheckAgeMs);
     out.endMessage(bodyStart);
   }
 
-  private void fields(int partition, WindowResolution window, long stalenessMs, int bodyStart) {
+  private void writeAnswerFields(
+      int partition, WindowResolution window, long stalenessMs, int bodyStart) {
     byte[] buffer = out.array();
-    int position = numberUnlessZero(buffer, bodyStart, WindowAnswer.PARTITION_FIELD_NUMBER, partition);
+    int position =
+        writeVarintFieldUnlessZero(
+            buffer, bodyStart, WindowAnswer.PARTITION_FIELD_NUMBER, partition);
     position =
-        number(
+        writeVarintField(
             buffer,
             position,
             WindowAnswer.OUTCOME_FIELD_NUMBER,
             Protos.outcome(window.outcome()).getNumber());
-    position = range(buffer, position, window.range());
-    position = numberUnlessZero(buffer, position, WindowAnswer.RECORD_COUNT_FIELD_NUMBER, window.recordCount());
+    position = writeRange(buffer, position, window.range());
     position =
-        numberUnlessZero(
+        writeVarintFieldUnlessZero(
+            buffer, position, WindowAnswer.RECORD_COUNT_FIELD_NUMBER, window.recordCount());
+    position =
+        writeVarintFieldUnlessZero(
             buffer, position, WindowAnswer.OUTSIDE_COUNT_FIELD_NUMBER, window.outsideCount());
-    position = record(buffer, position, WindowAnswer.FIRST_RECORD_FIELD_NUMBER, window.firstRecord());
-    position = record(buffer, position, WindowAnswer.LAST_RECORD_FIELD_NUMBER, window.lastRecord());
     position =
-        CommonFields.bounds(
+        writeRecordInfo(
+            buffer, position, WindowAnswer.FIRST_RECORD_FIELD_NUMBER, window.firstRecord());
+    position =
+        writeRecordInfo(
+            buffer, position, WindowAnswer.LAST_RECORD_FIELD_NUMBER, window.lastRecord());
+    position =
+        CommonFields.writeLogBounds(
             buffer,
             position,
             WindowAnswer.BOUNDS_FIELD_NUMBER,
             window.bounds().logStartOffset(),
             window.bounds().endOffset());
     position =
-        numberUnlessZero(
-            buffer, position, WindowAnswer.START_CUT_FIELD_NUMBER, window.startCut() ? 1 : 0);
+        writeVarintFieldUnlessZero(
+            buffer,
+            position,
+            WindowAnswer.START_CUT_FIELD_NUMBER,
+            window.affectedByDeletion() ? 1 : 0);
     position =
-        number(
+        writeVarintField(
             buffer,
             position,
             WindowAnswer.ORIGIN_FIELD_NUMBER,
             Protos.origin(window.origin()).getNumber());
-    out.moveTo(number(buffer, position, WindowAnswer.STALENESS_MS_FIELD_NUMBER, stalenessMs));
+    out.moveTo(
+        writeVarintField(buffer, position, WindowAnswer.STALENESS_MS_FIELD_NUMBER, stalenessMs));
   }
 
-  /** Writes the time since the topic's partition list was last checked with Kafka. Call it after writing the query's answers. */
-  void partitionListAge(long ageMs) {
-    age(WindowQueryResult.PARTITION_LIST_AGE_MS_FIELD_NUMBER, ageMs);
+  /**
+   * Writes the time since the topic's partition list was last checked with Kafka. Call it after
+   * writing the query's answers.
+   */
+  void writePartitionListAge(long ageMs) {
+    writeAgeIfPresent(WindowQueryResult.PARTITION_LIST_AGE_MS_FIELD_NUMBER, ageMs);
   }
 
-  private void age(int field, long ageMs) {
+  private void writeAgeIfPresent(int field, long ageMs) {
     if (ageMs != PartitionLogs.NO_AGE) {
-      out.ensure(MessageBytes.MAX_NUMBER_BYTES);
-      out.number(field, ageMs);
+      out.ensureCapacity(MessageBytes.MAX_VARINT_FIELD_BYTES);
+      out.writeVarintField(field, ageMs);
     }
   }
 
-  private static int range(byte[] buffer, int start, io.whence.model.@Nullable OffsetRange range) {
+  private static int writeRange(
+      byte[] buffer, int start, io.whence.model.@Nullable OffsetRange range) {
     if (range == null) {
       return start;
     }
-    int bodyStart = beginShort(buffer, start, WindowAnswer.RANGE_FIELD_NUMBER);
+    int bodyStart = beginShortMessage(buffer, start, WindowAnswer.RANGE_FIELD_NUMBER);
     int position =
-        numberUnlessZero(
+        writeVarintFieldUnlessZero(
             buffer, bodyStart, OffsetRange.START_OFFSET_FIELD_NUMBER, range.startOffset());
-    position = numberUnlessZero(buffer, position, OffsetRange.END_OFFSET_FIELD_NUMBER, range.endOffset());
-    endShort(buffer, bodyStart, position);
+    position =
+        writeVarintFieldUnlessZero(
+            buffer, position, OffsetRange.END_OFFSET_FIELD_NUMBER, range.endOffset());
+    endShortMessage(buffer, bodyStart, position);
     return position;
   }
 
-  private static int record(byte[] buffer, int position, int field, @Nullable RecordStamp record) {
+  private static int writeRecordInfo(
+      byte[] buffer, int position, int field, @Nullable RecordStamp record) {
     return record == null
         ? position
-        : CommonFields.record(
+        : CommonFields.writeRecordInfo(
             buffer,
             position,
             field,
@@ -153,18 +179,22 @@ final class WindowEncoder {
   }
 
   /** Writes the error of a whole query. */
-  void failedResult(PartitionError error) {
-    out.message(WindowQueryResult.ERROR_FIELD_NUMBER, error);
+  void writeQueryError(PartitionError error) {
+    out.writeMessage(WindowQueryResult.ERROR_FIELD_NUMBER, error);
   }
 
   void endResult() {
-    out.endLong(resultStart);
+    out.endLengthDelimited(resultStart);
   }
 
-  /** Writes the map from each topic to the record field that its event times are read from. Call it after the last result. */
-  void eventTimes(Map<String, String> eventTimeFieldByTopic) {
+  /**
+   * Writes the map from each topic to the record field that its event times are read from. Call it
+   * after the last result.
+   */
+  void writeEventTimeFields(Map<String, String> eventTimeFieldByTopic) {
     if (!eventTimeFieldByTopic.isEmpty()) {
-      out.fields(ResolveWindowResponse.newBuilder().putAllEventTimes(eventTimeFieldByTopic).build());
+      out.writeFields(
+          ResolveWindowResponse.newBuilder().putAllEventTimes(eventTimeFieldByTopic).build());
     }
   }
 

@@ -24,7 +24,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Handles ResolveWindow, which maps time windows to offset ranges. This class validates the request and passes it to {@link WindowLookup}. Thread-safe. */
+/**
+ * Handles ResolveWindow, which maps time windows to offset ranges. This class validates the request
+ * and passes it to {@link WindowLookup}. Thread-safe.
+ */
 public final class WindowHandler {
   private final PartitionResolver resolver;
 
@@ -34,7 +37,7 @@ public final class WindowHandler {
 
   /** Emits an encoded {@code ResolveWindowResponse}. */
   public Uni<EncodedMessage> handle(ResolveWindowRequest request, CallScope scope) {
-    QueryChecks.requireSome(request.getQueriesList(), "queries");
+    QueryChecks.requireNonEmpty(request.getQueriesList(), "queries");
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     List<TimeWindow> windows = windows(request, scope.serverTimeMs());
@@ -43,9 +46,12 @@ public final class WindowHandler {
             .withLocalOnly(request.getLocalOnly());
     MetadataCheck check = MetadataCheck.RECENT;
     if (request.hasMaxStalenessMs()) {
-      long limitMs = QueryChecks.requireStaleness(request.getMaxStalenessMs());
+      long limitMs = QueryChecks.requireValidMaxStaleness(request.getMaxStalenessMs());
       check = new MetadataCheck(limitMs, true);
-      // The staleness limit (the maximum time since the last check with Kafka) applies to the local replica only if local_only is set. Otherwise the replica cannot be stale: either the lookup waits for it to reach the leader's log end, or the source is a read-only set of log files that has no leader.
+      // The staleness limit (the maximum time since the last check with Kafka) applies to the local
+      // replica only if local_only is set. Otherwise the replica cannot be stale: either the lookup
+      // waits for it to reach the leader's log end, or the source is a read-only set of log files
+      // that has no leader.
       options = request.getLocalOnly() ? options.withMaxStalenessMs(limitMs) : options;
     }
     List<String> topicsNeedingPartitionCount =
@@ -53,7 +59,8 @@ public final class WindowHandler {
             .filter(query -> query.getPartitionsCount() == 0 || query.hasExpectPartitionCount())
             .map(WindowQuery::getTopic)
             .toList();
-    return PartitionLookups.open(scope.source(request.getSource()), options, check, topicsNeedingPartitionCount)
+    return PartitionLookups.open(
+            scope.source(request.getSource()), options, check, topicsNeedingPartitionCount)
         .chain(
             lookups ->
                 new WindowLookup(resolver, scope, lookups, isolation)

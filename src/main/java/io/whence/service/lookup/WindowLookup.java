@@ -18,7 +18,7 @@ import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
 import io.whence.service.encoding.EncodedMessage;
-import io.whence.service.request.ClockFields;
+import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -32,7 +32,9 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** Executes one ResolveWindow request, which maps time windows to offset ranges. Not thread-safe. */
+/**
+ * Executes one ResolveWindow request, which maps time windows to offset ranges. Not thread-safe.
+ */
 final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResolution>> {
   private final PartitionResolver resolver;
   private final CallScope scope;
@@ -48,14 +50,14 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   /**
    * A validated query.
    *
-   * @param endKey the exclusive end index of this query's entries in the {@code keys} list
+   * @param endKeyIndex the exclusive end index of this query's entries in the {@code keys} list
    * @param error set if the whole query failed, in which case it has no keys
    */
   private record Query(
       String topic,
       TimeWindow window,
       OptionalInt partitionCount,
-      int endKey,
+      int endKeyIndex,
       @Nullable PartitionError error) {}
 
   WindowLookup(
@@ -77,15 +79,16 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < requests.size(); i++) {
       WindowQuery request = requests.get(i);
-      int count = lookups.topic(request.getTopic()).cost(request.getPartitionsCount());
-      budget.take(count, FieldPath.of("queries", i));
+      int count =
+          lookups.topic(request.getTopic()).queriedPartitionCount(request.getPartitionsCount());
+      budget.add(count, FieldPath.of("queries", i));
     }
     for (int i = 0; i < requests.size(); i++) {
       queries.add(addKeys(requests.get(i), windows.get(i)));
     }
     return lookups
         .run(keys, Key::partition, FreshnessRule.always(), this)
-        .map(results -> response(results, budget.taken()));
+        .map(results -> response(results, budget.total()));
   }
 
   private Query addKeys(WindowQuery request, TimeWindow window) {
@@ -94,10 +97,16 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
     int requestedPartitionCount = request.getPartitionsCount();
     try {
       OptionalInt partitionCount =
-          topic.check(requestedPartitionCount, request.hasExpectPartitionCount(), request.getExpectPartitionCount());
-      for (int i = 0; i < topic.cost(requestedPartitionCount); i++) {
+          topic.validateQuery(
+              requestedPartitionCount,
+              request.hasExpectPartitionCount(),
+              request.getExpectPartitionCount());
+      for (int i = 0; i < topic.queriedPartitionCount(requestedPartitionCount); i++) {
         keys.add(
-            new Key(new TopicPartition(name, requestedPartitionCount == 0 ? i : request.getPartitions(i)), window));
+            new Key(
+                new TopicPartition(
+                    name, requestedPartitionCount == 0 ? i : request.getPartitions(i)),
+                window));
       }
       return new Query(name, window, partitionCount, keys.size(), null);
     } catch (WhenceException e) {
@@ -108,11 +117,11 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
 
   @Override
   public Bounded<WindowResolution> search(Key key, PartitionAccess partition) {
-    return partition.view().window(resolver, key.window());
+    return partition.view().resolveWindow(resolver, key.window());
   }
 
   @Override
-  public boolean hasShortcut() {
+  public boolean supportsInMemorySearch() {
     return true;
   }
 
@@ -124,28 +133,29 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
         : null;
   }
 
-  private EncodedMessage response(LookupResults<Key, Bounded<WindowResolution>> results, int resultCount) {
+  private EncodedMessage response(
+      LookupResults<Key, Bounded<WindowResolution>> results, int resultCount) {
     WindowEncoder encoder =
         new WindowEncoder(lookups.reads().source().name(), scope.serverTimeMs(), resultCount);
     int keyIndex = 0;
     for (int index = 0; index < queries.size(); index++) {
       Query query = queries.get(index);
       encoder.beginResult(index, query.topic(), query.window(), query.partitionCount());
-      for (; keyIndex < query.endKey(); keyIndex++) {
+      for (; keyIndex < query.endKeyIndex(); keyIndex++) {
         write(encoder, results, keyIndex);
       }
       PartitionError error = query.error();
       if (error != null) {
-        encoder.failedResult(error);
-        tally.failed(PositionKind.POSITION_KIND_UNSPECIFIED);
+        encoder.writeQueryError(error);
+        tally.countFailure(PositionKind.POSITION_KIND_UNSPECIFIED);
       } else {
-        encoder.partitionListAge(lookups.topic(query.topic()).partitionListAgeMs());
+        encoder.writePartitionListAge(lookups.topic(query.topic()).partitionListAgeMs());
       }
       encoder.endResult();
     }
     tally.report(scope, resultCount);
-    encoder.eventTimes(
-        ClockFields.of(lookups.reads().source(), queries.stream().map(Query::topic)));
+    encoder.writeEventTimeFields(
+        EventTimeFields.of(lookups.reads().source(), queries.stream().map(Query::topic)));
     return encoder.response();
   }
 
@@ -155,7 +165,7 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
     PositionKind noPositionKind = PositionKind.POSITION_KIND_UNSPECIFIED;
     try {
       Bounded<WindowResolution> result = results.at(index);
-      encoder.answer(
+      encoder.writeAnswer(
           partition.partition(),
           result,
           results.stalenessMs(index),
@@ -163,11 +173,11 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
       WindowResolution window = result.value();
       tally.count(noPositionKind, Protos.outcome(window.outcome()), Protos.origin(window.origin()));
     } catch (RuntimeException e) {
-      encoder.failedAnswer(
+      encoder.writePartitionError(
           partition.partition(),
           PartitionGuard.errorUnlessDeadlineExceeded(
               scope, partition.topic(), partition.partition(), e));
-      tally.failed(noPositionKind);
+      tally.countFailure(noPositionKind);
     }
   }
 }

@@ -8,8 +8,11 @@ public final class Workspaces {
 
   private final AtomicReferenceArray<Workspace> pool = new AtomicReferenceArray<>(POOL_SIZE);
 
-  /** Removes a workspace from the pool, or creates one if the pool is empty. The caller has exclusive use of it. */
-  public Workspace take() {
+  /**
+   * Removes a workspace from the pool, or creates one if the pool is empty. The caller has
+   * exclusive use of it.
+   */
+  public Workspace acquire() {
     int first = firstSlot();
     for (int i = 0; i < POOL_SIZE; i++) {
       int slot = (first + i) % POOL_SIZE;

@@ -17,10 +17,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Obtains one result per partition from the other Whence nodes (peers) that host the replicas of the partitions. It sends one
- * request per peer, and contacts as few peers as possible. If a peer fails or returns an incomplete
- * result, the affected partitions are retried on other replicas. If a peer is slow, the request is hedged: the same partitions are also requested from other replicas. Thread-safe; each instance is used
- * once.
+ * Obtains one result per partition from the other Whence nodes (peers) that host the replicas of
+ * the partitions. It sends one request per peer, and contacts as few peers as possible. If a peer
+ * fails or returns an incomplete result, the affected partitions are retried on other replicas. If
+ * a peer is slow, the request is hedged: the same partitions are also requested from other
+ * replicas. Thread-safe; each instance is used once.
  */
 public final class HedgedRequests<K, V> {
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
@@ -51,15 +52,15 @@ public final class HedgedRequests<K, V> {
    */
   private final class PartitionRequest {
     final K partition;
-    final List<Peer> untried;
-    int outstanding;
+    final List<Peer> untriedPeers;
+    int inFlightCount;
     boolean done;
-    boolean complete;
+    boolean hasCompleteResult;
     @Nullable V result;
 
     PartitionRequest(K partition, List<Peer> replicas) {
       this.partition = partition;
-      this.untried = new ArrayList<>(replicas);
+      this.untriedPeers = new ArrayList<>(replicas);
     }
   }
 
@@ -73,15 +74,17 @@ public final class HedgedRequests<K, V> {
   }
 
   /**
-   * Runs the requests and emits the results in partition order. Each element is the partition's complete result or, if no peer returned a complete result, the last incomplete result. An element is empty if no peer responded for that partition.
+   * Runs the requests and emits the results in partition order. Each element is the partition's
+   * complete result or, if no peer returned a complete result, the last incomplete result. An
+   * element is empty if no peer responded for that partition.
    */
   public static <K, V> Uni<List<Optional<V>>> run(
       Peers peers, LogSource source, List<K> partitions, Protocol<K, V> protocol, BrokerWait wait) {
     HedgedRequests<K, V> requests =
         new HedgedRequests<>(peers, source, protocol, wait.cancellation().remainingNanos());
     requests.add(partitions);
-    return new BrokerWait(wait.cancellation(), wait.executor(), peers.waits)
-        .await(requests.remaining(), requests::start, futures -> futures)
+    return new BrokerWait(wait.cancellation(), wait.executor(), peers.waitPermits)
+        .await(requests.remainingTime(), requests::start, futures -> futures)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithNull()
         .eventually(
@@ -91,7 +94,7 @@ public final class HedgedRequests<K, V> {
         .replaceWith(requests::results);
   }
 
-  private Duration remaining() {
+  private Duration remainingTime() {
     return Duration.ofNanos(deadlineNanos - System.nanoTime());
   }
 
@@ -102,7 +105,7 @@ public final class HedgedRequests<K, V> {
           new PartitionRequest(
               partition,
               peersByReplicaList.computeIfAbsent(
-                  protocol.replicas(partition), members -> peers.others(source, members))));
+                  protocol.replicas(partition), members -> peers.remotePeers(source, members))));
     }
     pendingCount.set(partitionRequests.size());
   }
@@ -113,7 +116,8 @@ public final class HedgedRequests<K, V> {
   }
 
   /**
-   * Requests each pending partition from a replica that has not been tried yet, and returns whether any request was sent.
+   * Requests each pending partition from a replica that has not been tried yet, and returns whether
+   * any request was sent.
    */
   private boolean dispatch(List<PartitionRequest> candidates) {
     Map<Peer, List<PartitionRequest>> batches = finished.isDone() ? Map.of() : assign(candidates);
@@ -128,12 +132,14 @@ public final class HedgedRequests<K, V> {
     Map<Peer, List<PartitionRequest>> batches = new HashMap<>();
     for (PartitionRequest request : candidates) {
       Peer peer =
-          request.done || request.complete ? null : choose(request.untried, batches.keySet());
+          request.done || request.hasCompleteResult
+              ? null
+              : choose(request.untriedPeers, batches.keySet());
       if (peer != null) {
-        request.untried.remove(peer);
-        request.outstanding++;
+        request.untriedPeers.remove(peer);
+        request.inFlightCount++;
         batches.computeIfAbsent(peer, key -> new ArrayList<>()).add(request);
-      } else if (!request.done && (request.complete || request.outstanding == 0)) {
+      } else if (!request.done && (request.hasCompleteResult || request.inFlightCount == 0)) {
         request.done = true;
         pendingCount.decrementAndGet();
       }
@@ -142,7 +148,8 @@ public final class HedgedRequests<K, V> {
   }
 
   /**
-   * Chooses a replica. Responsive peers are preferred. Among equally responsive peers, a peer that was already chosen for another partition is preferred.
+   * Chooses a replica. Responsive peers are preferred. Among equally responsive peers, a peer that
+   * was already chosen for another partition is preferred.
    */
   private static @Nullable Peer choose(List<Peer> replicas, Set<Peer> chosenPeers) {
     Peer best = null;
@@ -159,7 +166,8 @@ public final class HedgedRequests<K, V> {
 
   private void send(Peer peer, List<PartitionRequest> batch) {
     CompletableFuture<List<V>> response =
-        protocol.send(peer, batch.stream().map(request -> request.partition).toList(), remaining());
+        protocol.send(
+            peer, batch.stream().map(request -> request.partition).toList(), remainingTime());
     Peer.whenSlow(
         response,
         () -> {
@@ -178,10 +186,10 @@ public final class HedgedRequests<K, V> {
   private synchronized void store(List<PartitionRequest> batch, List<V> results) {
     for (int i = 0; i < batch.size(); i++) {
       PartitionRequest request = batch.get(i);
-      request.outstanding--;
-      if (!request.complete && results.size() == batch.size()) {
+      request.inFlightCount--;
+      if (!request.hasCompleteResult && results.size() == batch.size()) {
         request.result = results.get(i);
-        request.complete = protocol.isComplete(results.get(i));
+        request.hasCompleteResult = protocol.isComplete(results.get(i));
       }
     }
   }
@@ -191,7 +199,7 @@ public final class HedgedRequests<K, V> {
     int incompleteCount = 0;
     for (PartitionRequest request : partitionRequests) {
       results.add(Optional.ofNullable(request.result));
-      incompleteCount += request.complete ? 0 : 1;
+      incompleteCount += request.hasCompleteResult ? 0 : 1;
     }
     peers.listener().onUnserved(source.name(), incompleteCount);
     return results;

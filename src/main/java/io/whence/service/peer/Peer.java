@@ -16,17 +16,20 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for another Whence node, which also tracks whether that node is reachable. A slow or failed request triggers a ping, which
- * distinguishes a node that is busy or waiting for a broker from a node that is dead or paused. A
- * failed ping fails all outstanding requests, and routing skips the node until a ping succeeds.
- * Thread-safe.
+ * A client for another Whence node, which also tracks whether that node is reachable. A slow or
+ * failed request triggers a ping, which distinguishes a node that is busy or waiting for a broker
+ * from a node that is dead or paused. A failed ping fails all outstanding requests, and routing
+ * skips the node until a ping succeeds. Thread-safe.
  */
 public final class Peer {
-  /** The latency after which the peer is pinged and the request is hedged (also sent to another replica). */
-  public static final Duration SLOW = Duration.ofMillis(100);
+  /**
+   * The latency after which the peer is pinged and the request is hedged (also sent to another
+   * replica).
+   */
+  public static final Duration SLOW_REQUEST_THRESHOLD = Duration.ofMillis(100);
 
   private static final Logger LOG = Logger.getLogger("io.whence.cluster");
-  private static final String PEER = "peer";
+  private static final String PEER_METADATA_KEY = "peer";
 
   /** A few failed pings are normal while a node is joining or leaving, so they are not logged. */
   private static final int FAILURES_BEFORE_LOGGING = 5;
@@ -61,14 +64,14 @@ public final class Peer {
     return WhenceException.of(
         ErrorReason.LEADER_UNAVAILABLE,
         "cannot reach node '%s' at %s: %s".formatted(member.id(), member.address(), cause),
-        PEER,
+        PEER_METADATA_KEY,
         member.id());
   }
 
   public static boolean isUnreachable(Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     return cause instanceof WhenceException whenceException
-        && whenceException.metadata().containsKey(PEER);
+        && whenceException.metadata().containsKey(PEER_METADATA_KEY);
   }
 
   public Member member() {
@@ -103,12 +106,15 @@ public final class Peer {
     return channel.stream(method, request, onMessage);
   }
 
-  /** Runs a non-blocking action if a response is still outstanding after {@link #SLOW}. */
+  /**
+   * Runs a non-blocking action if a response is still outstanding after {@link
+   * #SLOW_REQUEST_THRESHOLD}.
+   */
   static void whenSlow(CompletableFuture<?> response, Runnable action) {
     var unused =
         response
             .handle((ignored, failure) -> false)
-            .completeOnTimeout(true, SLOW.toNanos(), TimeUnit.NANOSECONDS)
+            .completeOnTimeout(true, SLOW_REQUEST_THRESHOLD.toNanos(), TimeUnit.NANOSECONDS)
             .thenAccept(
                 slow -> {
                   if (slow) {

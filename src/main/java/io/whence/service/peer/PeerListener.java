@@ -1,6 +1,9 @@
 package io.whence.service.peer;
 
-/** Receives events about requests to peers (other Whence nodes), in order to record metrics. Implementations are thread-safe. */
+/**
+ * Receives events about requests to peers (other Whence nodes), in order to record metrics.
+ * Implementations are thread-safe.
+ */
 public interface PeerListener {
   PeerListener NOOP = new PeerListener() {};
 

@@ -10,10 +10,14 @@ import io.whence.v1.peer.IndexRequest;
 import io.whence.v1.peer.SearchRequest;
 import io.whence.v1.peer.SearchResponse;
 
-/** An RPC method that Whence nodes call on each other. {@code request} and {@code response} are the default instances of the method's protobuf message types. */
+/**
+ * An RPC method that Whence nodes call on each other. {@code request} and {@code response} are the
+ * default instances of the method's protobuf message types.
+ */
 public record PeerMethod<Q extends Message, R extends Message>(String name, Q request, R response) {
   /**
-   * A liveness check. The transport layer responds without using a worker thread, so that a busy node is not mistaken for a dead node.
+   * A liveness check. The transport layer responds without using a worker thread, so that a busy
+   * node is not mistaken for a dead node.
    */
   public static final PeerMethod<Empty, Empty> PING =
       new PeerMethod<>("PeerPing", Empty.getDefaultInstance(), Empty.getDefaultInstance());

@@ -20,17 +20,18 @@ import org.jspecify.annotations.Nullable;
 /** The connections to the other Whence nodes, for each source. Thread-safe; no method blocks. */
 public final class Peers implements AutoCloseable {
   /**
-   * An instance that never forwards requests. It is used to handle calls from other nodes, so that a request is forwarded at most once.
+   * An instance that never forwards requests. It is used to handle calls from other nodes, so that
+   * a request is forwarded at most once.
    */
   public static final Peers NONE = new Peers(null, PeerListener.NOOP, Duration.ZERO);
 
   private static final int MAX_WAITS = 512;
 
   /**
-   * Limits the number of calls that are waiting for a peer. Calls that wait for a broker have a separate limit, so
-   * that a hung broker cannot block lookups that peers serve from memory.
+   * Limits the number of calls that are waiting for a peer. Calls that wait for a broker have a
+   * separate limit, so that a hung broker cannot block lookups that peers serve from memory.
    */
-  final Semaphore waits = new Semaphore(MAX_WAITS);
+  final Semaphore waitPermits = new Semaphore(MAX_WAITS);
 
   private final PeerChannel.@Nullable Factory channels;
   private final PeerListener listener;
@@ -38,7 +39,9 @@ public final class Peers implements AutoCloseable {
   private final Map<String, Map<Member, Peer>> bySource = new ConcurrentHashMap<>();
 
   /**
-   * The index requests recently sent to the peers. The key is the source and topic, and the value is the earliest timestamp from which indexing was requested. Entries expire so that a lost request is sent again.
+   * The index requests recently sent to the peers. The key is the source and topic, and the value
+   * is the earliest timestamp from which indexing was requested. Entries expire so that a lost
+   * request is sent again.
    */
   private final Cache<List<String>, Long> recentIndexRequests =
       CacheBuilder.newBuilder().expireAfterWrite(Duration.ofSeconds(2)).maximumSize(10_000).build();
@@ -73,7 +76,7 @@ public final class Peers implements AutoCloseable {
   }
 
   /** Returns the peers for the given members, omitting this node. */
-  public List<Peer> others(LogSource source, List<Member> members) {
+  public List<Peer> remotePeers(LogSource source, List<Member> members) {
     Cluster cluster = source.cluster().orElseThrow();
     return members.stream()
         .filter(member -> !member.id().equals(cluster.self().id()))
@@ -82,13 +85,15 @@ public final class Peers implements AutoCloseable {
   }
 
   /**
-   * Pings the members of a source's Whence cluster, disconnects from former members, and notifies the peers of the topics that were queried on this node, if the source indexes topics on demand. Must be called periodically.
+   * Pings the members of a source's Whence cluster, disconnects from former members, and notifies
+   * the peers of the topics that were queried on this node, if the source indexes topics on demand.
+   * Must be called periodically.
    */
   public void refresh(LogSource source) {
     cluster(source)
         .ifPresent(
             cluster -> {
-              List<Peer> currentPeers = others(source, cluster.members());
+              List<Peer> currentPeers = remotePeers(source, cluster.members());
               for (Peer peer : peersOf(source).values()) {
                 if (!cluster.members().contains(peer.member())) {
                   peersOf(source).remove(peer.member());
@@ -96,14 +101,16 @@ public final class Peers implements AutoCloseable {
                 }
               }
               listener.onUnreachable(
-                  source.name(), (int) currentPeers.stream().filter(peer -> !peer.isAvailable()).count());
+                  source.name(),
+                  (int) currentPeers.stream().filter(peer -> !peer.isAvailable()).count());
               currentPeers.forEach(Peer::ping);
               source.onDemandIndex().ifPresent(index -> sendNotices(index, currentPeers));
             });
   }
 
   /**
-   * Requests that a topic be indexed from the given time. Calls {@link LogSource#requestIndex} on this node, and sends the same request to all other members without waiting for their responses.
+   * Requests that a topic be indexed from the given time. Calls {@link LogSource#requestIndex} on
+   * this node, and sends the same request to all other members without waiting for their responses.
    * The caller must be authorized for the topic.
    */
   public void requestIndex(LogSource source, String topic, long fromMs) {
@@ -117,16 +124,16 @@ public final class Peers implements AutoCloseable {
     recentIndexRequests.put(key, fromMs);
     send(
         IndexRequest.newBuilder().setTopic(topic).setFromMs(fromMs).build(),
-        others(source, cluster.get().members()));
+        remotePeers(source, cluster.get().members()));
   }
 
   private void sendNotices(OnDemandIndex index, List<Peer> peers) {
-    for (OnDemandIndex.Notice notice : index.takeNotices()) {
+    for (OnDemandIndex.Notice notice : index.drainNotices()) {
       send(
           IndexRequest.newBuilder()
               .setTopic(notice.topic())
               .setFromMs(notice.fromMs())
-              .setPrimeOnly(!notice.started())
+              .setPrimeOnly(!notice.indexInUse())
               .setDelayed(true)
               .build(),
           peers);

@@ -5,7 +5,10 @@ import io.whence.model.WhenceException;
 
 /** Creates validation errors that name the field and its value. */
 public final class BadRequests {
-  /** Longer values are truncated, because errors are sent in gRPC trailers, which clients limit to 8 KiB. */
+  /**
+   * Longer values are truncated, because errors are sent in gRPC trailers, which clients limit to 8
+   * KiB.
+   */
   private static final int MAX_DISPLAY_LENGTH = 100;
 
   private BadRequests() {}
@@ -43,7 +46,7 @@ public final class BadRequests {
   }
 
   /** Truncates text supplied by the client, so that it can be included in an error message. */
-  public static String shown(String text) {
+  public static String truncateForDisplay(String text) {
     return text.length() <= MAX_DISPLAY_LENGTH
         ? text
         : text.substring(0, MAX_DISPLAY_LENGTH) + "… (" + text.length() + " characters)";
@@ -52,6 +55,11 @@ public final class BadRequests {
   private static WhenceException failure(
       ErrorReason reason, FieldPath field, Object value, String problem) {
     return WhenceException.of(
-        reason, field + ": " + problem, "field", field, "value", shown(String.valueOf(value)));
+        reason,
+        field + ": " + problem,
+        "field",
+        field,
+        "value",
+        truncateForDisplay(String.valueOf(value)));
   }
 }

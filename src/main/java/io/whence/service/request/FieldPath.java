@@ -3,7 +3,8 @@ package io.whence.service.request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request field's path, such as {@code queries[3].position}. It is formatted only for errors, so no strings are built for a valid request. Immutable.
+ * A request field's path, such as {@code queries[3].position}. It is formatted only for errors, so
+ * no strings are built for a valid request. Immutable.
  *
  * @param parent null for a top-level field
  * @param index the index in a repeated field, or negative for a singular field

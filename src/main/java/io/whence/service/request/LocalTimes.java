@@ -20,7 +20,9 @@ final class LocalTimes {
   private LocalTimes() {}
 
   /**
-   * Converts a local time. A malformed time is rejected. A time that is repeated or skipped by a clock change, such as daylight saving time, is also rejected unless the request sets {@code choice}.
+   * Converts a local time. A malformed time is rejected. A time that is repeated or skipped by a
+   * clock change, such as daylight saving time, is also rejected unless the request sets {@code
+   * choice}.
    */
   static Instant instant(LocalTime time, FieldPath field) {
     ZoneId zone = zone(time.getZone(), field.child("zone"));
@@ -40,7 +42,8 @@ final class LocalTimes {
     LocalDateTime dateTime = local.dateTime();
     if (local.dateOnly()) {
       ZonedDateTime start = dateTime.toLocalDate().atStartOfDay(zone);
-      // A time zone can skip a whole date (Samoa skipped 2011-12-30). Such a date has no start of day, and is handled below as a skipped time.
+      // A time zone can skip a whole date (Samoa skipped 2011-12-30). Such a date has no start of
+      // day, and is handled below as a skipped time.
       if (start.toLocalDate().equals(dateTime.toLocalDate())) {
         return start.toInstant();
       }
@@ -101,7 +104,7 @@ final class LocalTimes {
         field,
         name,
         "'"
-            + BadRequests.shown(name)
+            + BadRequests.truncateForDisplay(name)
             + "' is not a time zone; use an IANA name such as Asia/Shanghai (abbreviations are"
             + " ambiguous), UTC, or an offset such as +08:00");
   }

@@ -6,14 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * An opaque pagination token: a format version and the name of the last item on the page, encoded in URL-safe base64.
+ * An opaque pagination token: a format version and the name of the last item on the page, encoded
+ * in URL-safe base64.
  */
-public record PageToken(String lastName) {
+public record PageToken(String lastItemName) {
   private static final String VERSION = "1:";
 
   /**
-   * Parses a token created by {@link #text()}. The item name in the token must start with {@code prefix}, the
-   * name filter of the list request.
+   * Parses a token created by {@link #text()}. The item name in the token must start with {@code
+   * prefix}, the name filter of the list request.
    */
   public static PageToken parse(String text, String prefix, FieldPath field) {
     String content = decode(text, field);
@@ -21,7 +22,7 @@ public record PageToken(String lastName) {
       throw invalidToken(text, field);
     }
     PageToken token = new PageToken(content.substring(VERSION.length()));
-    if (!token.lastName.startsWith(prefix) || !token.text().equals(text)) {
+    if (!token.lastItemName.startsWith(prefix) || !token.text().equals(text)) {
       throw invalidToken(text, field);
     }
     return token;
@@ -30,7 +31,7 @@ public record PageToken(String lastName) {
   public String text() {
     return Base64.getUrlEncoder()
         .withoutPadding()
-        .encodeToString((VERSION + lastName).getBytes(StandardCharsets.UTF_8));
+        .encodeToString((VERSION + lastItemName).getBytes(StandardCharsets.UTF_8));
   }
 
   private static String decode(String text, FieldPath field) {

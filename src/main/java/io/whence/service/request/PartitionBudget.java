@@ -7,7 +7,7 @@ package io.whence.service.request;
 public final class PartitionBudget {
   private final long limit;
   private final String unit;
-  private long taken;
+  private long total;
 
   public PartitionBudget(long limit, String unit) {
     this.limit = limit;
@@ -18,22 +18,22 @@ public final class PartitionBudget {
    * Adds {@code count} to the total, and throws {@code LIMIT_EXCEEDED} if the total exceeds the
    * limit.
    */
-  public void take(int count, FieldPath field) {
-    take(count, 1, field);
+  public void add(int count, FieldPath field) {
+    add(count, 1, field);
   }
 
   /**
    * Adds {@code count * weight} to the total, and throws {@code LIMIT_EXCEEDED} if the total
    * exceeds the limit.
    */
-  public void take(int count, int weight, FieldPath field) {
-    taken += (long) count * weight;
-    if (taken > limit) {
-      throw BadRequests.tooMany(field, taken, limit, unit);
+  public void add(int count, int weight, FieldPath field) {
+    total += (long) count * weight;
+    if (total > limit) {
+      throw BadRequests.tooMany(field, total, limit, unit);
     }
   }
 
-  public int taken() {
-    return (int) taken;
+  public int total() {
+    return (int) total;
   }
 }

@@ -42,7 +42,10 @@ public final class PartitionGuard {
     return error(scope, topic, partition, failure);
   }
 
-  /** Converts a query's failure into an error for the response, or rethrows the failure if it applies to the whole call. */
+  /**
+   * Converts a query's failure into an error for the response, or rethrows the failure if it
+   * applies to the whole call.
+   */
   public static PartitionError queryError(WhenceException failure) {
     return switch (failure.reason()) {
       case DEADLINE_EXCEEDED, LIMIT_EXCEEDED, NOT_READY -> throw failure;
@@ -50,8 +53,11 @@ public final class PartitionGuard {
     };
   }
 
-  /** Runs {@code work} and converts its failure into a result for the consumer group. A failure that applies to the whole call is rethrown. */
-  public static <A> A group(
+  /**
+   * Runs {@code work} and converts its failure into a result for the consumer group. A failure that
+   * applies to the whole call is rethrown.
+   */
+  public static <A> A isolateGroup(
       CallScope scope, String group, Supplier<A> work, Function<PartitionError, A> toErrorResult) {
     try {
       return work.get();

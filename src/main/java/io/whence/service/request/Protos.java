@@ -80,7 +80,10 @@ public final class Protos {
     };
   }
 
-  /** Sets an optional protobuf field to an age in milliseconds. Leaves the field unset if the age is {@link PartitionLogs#NO_AGE}. */
+  /**
+   * Sets an optional protobuf field to an age in milliseconds. Leaves the field unset if the age is
+   * {@link PartitionLogs#NO_AGE}.
+   */
   public static void setAge(long ageMs, LongConsumer setter) {
     if (ageMs != PartitionLogs.NO_AGE) {
       setter.accept(ageMs);

@@ -7,15 +7,15 @@ import java.util.List;
 public final class QueryChecks {
   private QueryChecks() {}
 
-  public static void requireSome(List<?> elements, String field) {
+  public static void requireNonEmpty(List<?> elements, String field) {
     if (elements.isEmpty()) {
       throw BadRequests.missing(FieldPath.of(field), "specify at least one");
     }
   }
 
   /**
-   * Requires a topic name. Overlong names are rejected, because the response would repeat the name for
-   * every partition.
+   * Requires a topic name. Overlong names are rejected, because the response would repeat the name
+   * for every partition.
    */
   public static void requireTopic(String topic, FieldPath parent) {
     if (topic.isEmpty()) {
@@ -52,17 +52,18 @@ public final class QueryChecks {
     }
   }
 
-  public static long requireStaleness(long maxStalenessMs) {
+  public static long requireValidMaxStaleness(long maxStalenessMs) {
     if (maxStalenessMs < 0) {
       throw BadRequests.invalid(
           FieldPath.of("max_staleness_ms"),
           maxStalenessMs,
-          maxStalenessMs + " is negative; use 0 to check every result against the leader's log end");
+          maxStalenessMs
+              + " is negative; use 0 to check every result against the leader's log end");
     }
     return maxStalenessMs;
   }
 
-  public static void requireBetween1And(long limit, long value, FieldPath field) {
+  public static void requirePositiveAtMost(long limit, long value, FieldPath field) {
     if (value < 1 || value > limit) {
       throw BadRequests.invalid(field, value, value + " is not between 1 and " + limit);
     }

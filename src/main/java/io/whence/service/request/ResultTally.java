@@ -19,13 +19,16 @@ public final class ResultTally {
 
   private static final String[] OUTCOMES = labels(Outcome.getDescriptor(), "OUTCOME_");
 
-  private static final String[] PATHS = labels(Origin.getDescriptor(), "ORIGIN_");
+  private static final String[] ORIGINS = labels(Origin.getDescriptor(), "ORIGIN_");
 
   private final long[] counts = new long[POSITIONS.length * OUTCOMES.length];
-  private final long[] lookups = new long[PATHS.length];
+  private final long[] lookups = new long[ORIGINS.length];
 
-  /** Counts a failed result. The result is left out of the per-origin lookup counts, because it has no {@link Origin} (such as memory, a log scan or a broker). */
-  public void failed(PositionKind position) {
+  /**
+   * Counts a failed result. The result is left out of the per-origin lookup counts, because it has
+   * no {@link Origin} (such as memory, a log scan or a broker).
+   */
+  public void countFailure(PositionKind position) {
     count(position, Outcome.OUTCOME_FAILED, Origin.ORIGIN_UNSPECIFIED);
   }
 
@@ -60,7 +63,7 @@ public final class ResultTally {
     }
     for (int i = 0; i < lookups.length; i++) {
       if (lookups[i] > 0 && i != Origin.ORIGIN_UNSPECIFIED_VALUE) {
-        scope.listener().onLookups(scope.rpc(), PATHS[i], lookups[i]);
+        scope.listener().onLookups(scope.rpc(), ORIGINS[i], lookups[i]);
       }
     }
   }

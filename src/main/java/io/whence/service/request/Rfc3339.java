@@ -112,7 +112,7 @@ final class Rfc3339 {
   }
 
   private static String quoted(String text) {
-    return "'" + BadRequests.shown(text) + "'";
+    return "'" + BadRequests.truncateForDisplay(text) + "'";
   }
 
   /** A date and time without a zone. The time is midnight if {@code dateOnly}. */

@@ -2,7 +2,10 @@ package io.whence.service.request;
 
 import java.time.Instant;
 
-/** The direction in which a requested time is rounded to whole milliseconds. Record timestamps are whole milliseconds, so each kind of lookup uses the direction that does not change its result. */
+/**
+ * The direction in which a requested time is rounded to whole milliseconds. Record timestamps are
+ * whole milliseconds, so each kind of lookup uses the direction that does not change its result.
+ */
 public enum Rounding {
   /** Used for {@code at_or_after}, {@code all_after} and both ends of a time window. */
   UP,

@@ -6,7 +6,8 @@ import io.whence.v1.PositionKind;
 import io.whence.v1.TieredBoundary;
 
 /**
- * The log position that a query looks up, such as the earliest offset or the first record at or after a time. Any time is converted to epoch milliseconds. Immutable.
+ * The log position that a query looks up, such as the earliest offset or the first record at or
+ * after a time. Any time is converted to epoch milliseconds. Immutable.
  *
  * @param kind the kind of position, which is echoed in the response
  * @param timestampMs the requested timestamp if {@code timed} is true, otherwise 0
@@ -29,12 +30,13 @@ public record Target(PositionKind kind, Position position, long timestampMs, boo
         long ms = times.epochMs(position.getAllAfter(), Rounding.UP, field.child("all_after"));
         yield timed(PositionKind.POSITION_KIND_ALL_AFTER, new Position.AllAfter(ms), ms);
       }
-      case EARLIEST -> named(PositionKind.POSITION_KIND_EARLIEST, new Position.Earliest());
-      case LATEST -> named(PositionKind.POSITION_KIND_LATEST, new Position.Latest());
+      case EARLIEST ->
+          withoutTimestamp(PositionKind.POSITION_KIND_EARLIEST, new Position.Earliest());
+      case LATEST -> withoutTimestamp(PositionKind.POSITION_KIND_LATEST, new Position.Latest());
       case MAX_TIMESTAMP ->
-          named(PositionKind.POSITION_KIND_MAX_TIMESTAMP, new Position.MaxTimestamp());
+          withoutTimestamp(PositionKind.POSITION_KIND_MAX_TIMESTAMP, new Position.MaxTimestamp());
       case TIERED_BOUNDARY ->
-          named(
+          withoutTimestamp(
               PositionKind.POSITION_KIND_TIERED_BOUNDARY,
               tiered(position.getTieredBoundary(), field));
       case KIND_NOT_SET ->
@@ -60,7 +62,7 @@ public record Target(PositionKind kind, Position position, long timestampMs, boo
         });
   }
 
-  private static Target named(PositionKind kind, Position position) {
+  private static Target withoutTimestamp(PositionKind kind, Position position) {
     return new Target(kind, position, 0, false);
   }
 }

@@ -24,7 +24,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
     return switch (point.getFormCase()) {
       case EPOCH_MS -> requireMilliseconds(point.getEpochMs(), field.child("epoch_ms"));
       case TIMESTAMP -> timestamp(point.getTimestamp(), rounding, field.child("timestamp"));
-      case RFC3339 -> text(point.getRfc3339(), rounding, field.child("rfc3339"));
+      case RFC3339 -> parseRfc3339(point.getRfc3339(), rounding, field.child("rfc3339"));
       case LOCAL_TIME ->
           rounding.toEpochMs(LocalTimes.instant(point.getLocalTime(), field.child("local_time")));
       case AGO -> ago(point.getAgo(), rounding, field.child("ago"));
@@ -54,7 +54,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
     return rounding.toEpochMs(Instant.ofEpochSecond(timestamp.getSeconds(), timestamp.getNanos()));
   }
 
-  private static long text(String text, Rounding rounding, FieldPath field) {
+  private static long parseRfc3339(String text, Rounding rounding, FieldPath field) {
     try {
       return rounding.toEpochMs(Rfc3339.instant(text));
     } catch (DateTimeException e) {

@@ -20,18 +20,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks one request's searches in a partition that is hosted on another Whence node (a peer). A
- * method whose result has not arrived yet throws {@link ResponsePending}, and the caller calls the method again after the next round of requests to the peers.
+ * method whose result has not arrived yet throws {@link ResponsePending}, and the caller calls the
+ * method again after the next round of requests to the peers.
  *
- * <p>To be consistent, all results must come from one snapshot of the log. The first round may use any replica. Later rounds use only the snapshot that the peer pinned (retained) in the first round. Not
- * thread-safe.
+ * <p>To be consistent, all results must come from one snapshot of the log. The first round may use
+ * any replica. Later rounds use only the snapshot that the peer pinned (retained) in the first
+ * round. Not thread-safe.
  */
 final class PeerLog {
   private final TopicInfo topic;
   private final TopicPartition partition;
   private final List<Member> replicas;
   private final boolean canUseBrokers;
-  private final boolean keepPartial;
-  private final Set<LogSearch> queued = new LinkedHashSet<>();
+  private final boolean keepPartialResults;
+  private final Set<LogSearch> queuedSearches = new LinkedHashSet<>();
   private final Map<LogSearch, SearchResult> results = new HashMap<>();
   private SearchProtocol.@Nullable Reply firstReply;
   private @Nullable WhenceException failure;
@@ -43,8 +45,8 @@ final class PeerLog {
       TopicPartition partition,
       List<Member> replicas,
       boolean canUseBrokers,
-      boolean keepPartial) {
-    this.keepPartial = keepPartial;
+      boolean keepPartialResults) {
+    this.keepPartialResults = keepPartialResults;
     this.topic = topic;
     this.partition = partition;
     this.replicas = replicas;
@@ -54,7 +56,7 @@ final class PeerLog {
   /** Returns the bounds and staleness of the peer's snapshot, or throws {@link ResponsePending}. */
   PartitionResults snapshot() {
     if (firstReply == null) {
-      throw suspend();
+      throw pendingOrFailureException();
     }
     return firstReply.results();
   }
@@ -66,8 +68,8 @@ final class PeerLog {
   SearchResult result(LogSearch search) {
     SearchResult result = results.get(search);
     if (result == null) {
-      queued.add(search);
-      throw suspend();
+      queuedSearches.add(search);
+      throw pendingOrFailureException();
     }
     if (result.hasError()) {
       throw PeerProtos.failure(result.getError());
@@ -75,10 +77,10 @@ final class PeerLog {
     return result;
   }
 
-  private RuntimeException suspend() {
+  private RuntimeException pendingOrFailureException() {
     if (failure == null && firstReply != null && firstReply.results().getPinId() == 0) {
       needsBrokers = true;
-      failure = lostSnapshot();
+      failure = snapshotLostError();
     }
     if (failure != null) {
       return failure;
@@ -116,7 +118,7 @@ final class PeerLog {
         PartitionSearches.newBuilder()
             .setPartition(partition.partition())
             .setPinId(firstReply == null ? 0 : firstReply.results().getPinId())
-            .addAllSearches(queued)
+            .addAllSearches(queuedSearches)
             .build());
   }
 
@@ -124,12 +126,12 @@ final class PeerLog {
   void complete(SearchProtocol.@Nullable Reply reply) {
     pending = false;
     boolean usable =
-        reply != null && (keepPartial ? !reply.results().hasError() : reply.isComplete());
+        reply != null && (keepPartialResults ? !reply.results().hasError() : reply.isComplete());
     if (canUseBrokers && !usable) {
       // If the peer that pinned the snapshot stopped responding, the retry can use another replica
       // instead of the brokers.
       needsBrokers = firstReply == null || reply != null;
-      failure = lostSnapshot();
+      failure = snapshotLostError();
     } else if (reply == null) {
       failure = PeerProtos.noReplica(partition);
     } else if (reply.results().hasError()) {
@@ -137,12 +139,13 @@ final class PeerLog {
     } else {
       firstReply = Objects.requireNonNullElse(firstReply, reply);
       Iterator<SearchResult> received = reply.results().getResultsList().iterator();
-      queued.forEach(search -> results.put(search, received.next()));
+      queuedSearches.forEach(search -> results.put(search, received.next()));
     }
-    queued.clear();
+    queuedSearches.clear();
   }
 
-  private WhenceException lostSnapshot() {
-    return PeerProtos.unavailable(partition, "could not be searched because its replica became unavailable; retry");
+  private WhenceException snapshotLostError() {
+    return PeerProtos.unavailable(
+        partition, "could not be searched because its replica became unavailable; retry");
   }
 }

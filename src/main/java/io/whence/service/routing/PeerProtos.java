@@ -6,7 +6,7 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
-import io.whence.service.request.SameTopic;
+import io.whence.service.request.TopicIdCheck;
 import io.whence.source.LogSource;
 import io.whence.source.TopicInfo;
 import io.whence.v1.EarliestPosition;
@@ -36,7 +36,7 @@ public final class PeerProtos {
    */
   public static void requireSameTopics(LogSource source, List<TopicRef> topics) {
     for (TopicRef topic : topics) {
-      SameTopic.require(source, topic.getName(), Optional.of(TopicId.parse(topic.getId())));
+      TopicIdCheck.require(source, topic.getName(), Optional.of(TopicId.parse(topic.getId())));
     }
   }
 
@@ -44,7 +44,10 @@ public final class PeerProtos {
     return TimePoint.newBuilder().setEpochMs(epochMs).build();
   }
 
-  /** Converts a position to protobuf. Positions that only a Kafka broker can resolve are not supported. */
+  /**
+   * Converts a position to protobuf. Positions that only a Kafka broker can resolve are not
+   * supported.
+   */
   public static io.whence.v1.Position position(Position position) {
     io.whence.v1.Position.Builder proto = io.whence.v1.Position.newBuilder();
     if (position instanceof Position.AtOrAfter timed) {
@@ -65,9 +68,13 @@ public final class PeerProtos {
     return proto.build();
   }
 
-  /** Returns the error for a lookup that received no response from any peer and may not fall back to the brokers ({@code local_only}). */
+  /**
+   * Returns the error for a lookup that received no response from any peer and may not fall back to
+   * the brokers ({@code local_only}).
+   */
   public static WhenceException noReplica(TopicPartition partition) {
-    return unavailable(partition, "has no reachable replica; run 'whence nodes' to check the nodes");
+    return unavailable(
+        partition, "has no reachable replica; run 'whence nodes' to check the nodes");
   }
 
   static WhenceException unavailable(TopicPartition partition, String problem) {

@@ -25,8 +25,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Batches the searches that one request makes in partitions hosted on other Whence nodes (peers). A round is one exchange in which the queued searches are sent to the peers and their results are received. Not
- * thread-safe.
+ * Batches the searches that one request makes in partitions hosted on other Whence nodes (peers). A
+ * round is one exchange in which the queued searches are sent to the peers and their results are
+ * received. Not thread-safe.
  */
 public final class PeerReplicas implements PeerViews {
   private final Peers peers;
@@ -50,28 +51,34 @@ public final class PeerReplicas implements PeerViews {
   }
 
   /**
-   * Returns remote log views for a single {@link io.whence.lookup.PartitionLookups#run}. Only one round is sent, so each lookup may make one search and then read the log bounds.
+   * Returns remote log views for a single {@link io.whence.lookup.PartitionLookups#run}. Only one
+   * round is sent, so each lookup may make one search and then read the log bounds.
    */
   public static PeerViews oneRound(Peers peers) {
     return new PeerReplicas(peers, Mode.ONE_ROUND);
   }
 
   /**
-   * Like {@link #oneRound}, but searches fail independently. A search that needs offsets which the peer has not replicated fails with {@code NOT_FOLLOWED}, without affecting the partition's other searches.
+   * Like {@link #oneRound}, but searches fail independently. A search that needs offsets which the
+   * peer has not replicated fails with {@code NOT_FOLLOWED}, without affecting the partition's
+   * other searches.
    */
-  public static PeerViews perSearch(Peers peers) {
+  public static PeerViews withIndependentSearches(Peers peers) {
     return new PeerReplicas(peers, Mode.PER_SEARCH);
   }
 
   /**
-   * Returns views for searches that depend on earlier results. The peer pins (retains) its log snapshot between rounds. After the last search, the caller must call {@link #restartIfLost} to check that no snapshot was lost.
+   * Returns views for searches that depend on earlier results. The peer pins (retains) its log
+   * snapshot between rounds. After the last search, the caller must call {@link #restartIfLost} to
+   * check that no snapshot was lost.
    */
   public static PeerViews pinned(Peers peers) {
     return new PeerReplicas(peers, Mode.PINNED);
   }
 
   /**
-   * Returns an instance that forwards requests to start indexing a topic, but does not forward searches. It is used by lookups that have already tried the other nodes.
+   * Returns an instance that forwards requests to start indexing a topic, but does not forward
+   * searches. It is used by lookups that have already tried the other nodes.
    */
   public static PeerViews indexRequestsOnly(Peers peers) {
     return new PeerViews() {
@@ -161,7 +168,7 @@ public final class PeerReplicas implements PeerViews {
   }
 
   @Override
-  public boolean restartIfLost() {
+  public boolean resetIfSnapshotLost() {
     if (logs.values().stream()
         .flatMap(byPartition -> byPartition.values().stream())
         .noneMatch(PeerLog::isSnapshotLost)) {

@@ -24,9 +24,12 @@ import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
- * A {@link LogView} that forwards each lookup to another Whence node, which searches its own snapshot of the log. Each method queues its search before it reads the log bounds, so that the search result and the bounds arrive in the same response.
+ * A {@link LogView} that forwards each lookup to another Whence node, which searches its own
+ * snapshot of the log. Each method queues its search before it reads the log bounds, so that the
+ * search result and the bounds arrive in the same response.
  *
- * @param requestIndex a callback that requests indexing of the topic from the given timestamp onwards
+ * @param requestIndex a callback that requests indexing of the topic from the given timestamp
+ *     onwards
  */
 record PeerView(PeerLog log, IsolationLevel isolation, LongConsumer requestIndex)
     implements LogView {
@@ -58,13 +61,13 @@ record PeerView(PeerLog log, IsolationLevel isolation, LongConsumer requestIndex
   }
 
   @Override
-  public Bounded<WindowResolution> window(PartitionResolver resolver, TimeWindow window) {
+  public Bounded<WindowResolution> resolveWindow(PartitionResolver resolver, TimeWindow window) {
     SearchResult result = run(Kind.KIND_WINDOW, window.fromMs(), window.toMs());
     return new Bounded<>(SearchResults.window(result, bounds()), null);
   }
 
   @Override
-  public OffsetResolution offset(PartitionResolver resolver, long offset) {
+  public OffsetResolution resolveOffset(PartitionResolver resolver, long offset) {
     return SearchResults.offset(run(Kind.KIND_OFFSET, offset, 0), bounds());
   }
 
@@ -83,26 +86,26 @@ record PeerView(PeerLog log, IsolationLevel isolation, LongConsumer requestIndex
 
   @Override
   public Optional<RecordStamp> recordAt(long offset) {
-    return Optional.ofNullable(SearchResults.first(run(Kind.KIND_OFFSET, offset, 0)));
+    return Optional.ofNullable(SearchResults.firstRecord(run(Kind.KIND_OFFSET, offset, 0)));
   }
 
   @Override
-  public OptionalLong count(long from, long to) {
+  public OptionalLong countRecords(long from, long to) {
     return OptionalLong.of(from >= to ? 0 : run(Kind.KIND_COUNT, from, to).getRecordCount());
   }
 
   @Override
-  public RecordTimes times(long from, long to) {
+  public RecordTimes summarizeTimestamps(long from, long to) {
     return SearchResults.times(run(Kind.KIND_TIMES, from, to));
   }
 
   @Override
-  public UnreadRecords unread(long from) {
+  public UnreadRecords summarizeUnread(long from) {
     return SearchResults.unread(run(Kind.KIND_UNREAD, from, 0));
   }
 
   @Override
-  public OptionalLong epochEnd(int leaderEpoch) {
+  public OptionalLong epochEndOffset(int leaderEpoch) {
     SearchResult result = run(Kind.KIND_EPOCH_END, leaderEpoch, 0);
     return result.hasOffset() ? OptionalLong.of(result.getOffset()) : OptionalLong.empty();
   }

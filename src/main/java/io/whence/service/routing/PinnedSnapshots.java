@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Pins (retains) log snapshots for a limited time, so that another Whence node can search the same snapshot in several
- * requests. Thread-safe.
+ * Pins (retains) log snapshots for a limited time, so that another Whence node can search the same
+ * snapshot in several requests. Thread-safe.
  */
 final class PinnedSnapshots {
   /**
-   * How long a snapshot stays pinned. This time must be shorter than the delay before replaced segment files are
-   * deleted.
+   * How long a snapshot stays pinned. This time must be shorter than the delay before replaced
+   * segment files are deleted.
    */
-  private static final int KEEP_SECONDS = 30;
+  private static final int PIN_DURATION_SECONDS = 30;
 
   private static final int MAX_SNAPSHOTS = 200_000;
 
@@ -29,8 +29,8 @@ final class PinnedSnapshots {
   private record Key(String source, long id) {}
 
   /**
-   * Retains the snapshots and returns an ID for them. Returns 0 if there are no snapshots, or if the
-   * capacity is exhausted.
+   * Retains the snapshots and returns an ID for them. Returns 0 if there are no snapshots, or if
+   * the capacity is exhausted.
    */
   long pin(String source, Map<TopicPartition, LogSnapshot> snapshots) {
     if (snapshots.isEmpty() || !capacity.tryAcquire(snapshots.size())) {
@@ -38,7 +38,7 @@ final class PinnedSnapshots {
     }
     Key key = new Key(source, lastId.incrementAndGet());
     pins.put(key, snapshots);
-    CompletableFuture.delayedExecutor(KEEP_SECONDS, TimeUnit.SECONDS, Runnable::run)
+    CompletableFuture.delayedExecutor(PIN_DURATION_SECONDS, TimeUnit.SECONDS, Runnable::run)
         .execute(
             () -> {
               pins.remove(key);
@@ -50,7 +50,8 @@ final class PinnedSnapshots {
   LogSnapshot get(String source, long id, TopicPartition partition) {
     LogSnapshot log = pins.getOrDefault(new Key(source, id), Map.of()).get(partition);
     if (log == null) {
-      throw PeerProtos.unavailable(partition, "could not be searched because its snapshot expired; retry");
+      throw PeerProtos.unavailable(
+          partition, "could not be searched because its snapshot expired; retry");
     }
     return log;
   }

@@ -42,10 +42,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Handles search requests from other Whence nodes by searching this node's replicas. If a result depends on the log end, the handler first waits for the replica to catch up with the partition leader.
+ * Handles search requests from other Whence nodes by searching this node's replicas. If a result
+ * depends on the log end, the handler first waits for the replica to catch up with the partition
+ * leader.
  *
- * <p>The handler never reads records from the brokers. Such reads count against a per-request byte limit, which is tracked only by the node that received the client's request.
- * Thread-safe.
+ * <p>The handler never reads records from the brokers. Such reads count against a per-request byte
+ * limit, which is tracked only by the node that received the client's request. Thread-safe.
  */
 public final class SearchHandler {
   private final PartitionResolver resolver;
@@ -67,9 +69,10 @@ public final class SearchHandler {
     private final Map<TopicPartition, LogSnapshot> snapshots = new HashMap<>();
 
     /**
-     * The errors for topics that are unknown on this node or have a different topic ID than on the requesting node. The key is the topic's index in the request.
+     * The errors for topics that are unknown on this node or have a different topic ID than on the
+     * requesting node. The key is the topic's index in the request.
      */
-    private final Map<Integer, WhenceException> mismatches = new HashMap<>();
+    private final Map<Integer, WhenceException> topicErrors = new HashMap<>();
 
     Call(SearchRequest request, CallScope scope) {
       this.request = request;
@@ -94,12 +97,12 @@ public final class SearchHandler {
         try {
           PeerProtos.requireSameTopics(reads.source(), List.of(request.getTopics(i)));
         } catch (WhenceException e) {
-          mismatches.put(i, e);
+          topicErrors.put(i, e);
         }
       }
     }
 
-    private TopicPartition name(PartitionSearches partition) {
+    private TopicPartition toTopicPartition(PartitionSearches partition) {
       return new TopicPartition(
           request.getTopics(partition.getTopic()).getName(), partition.getPartition());
     }
@@ -109,15 +112,15 @@ public final class SearchHandler {
       return lookups
           .run(
               IntStream.range(0, partitions.size()).boxed().toList(),
-              index -> name(partitions.get(index)),
+              index -> toTopicPartition(partitions.get(index)),
               FreshnessRule.<Integer, PartitionResults.Builder>when(
-                  (index, log) -> dependsOnEnd(partitions.get(index), log),
+                  (index, log) -> dependsOnLogEnd(partitions.get(index), log),
                   (index, result) -> false),
               (index, access) -> results(partitions.get(index), access))
           .map(this::response);
     }
 
-    private boolean dependsOnEnd(PartitionSearches partition, Supplier<LogSnapshot> log) {
+    private boolean dependsOnLogEnd(PartitionSearches partition, Supplier<LogSnapshot> log) {
       return partition.getPinId() == 0
           && (request.getPin()
               || partition.getSearchesCount() == 0
@@ -125,7 +128,9 @@ public final class SearchHandler {
                   .anyMatch(
                       search ->
                           search.getKind() != Kind.KIND_OFFSET
-                              || view(log.get(), search).offset(resolver, search.getFrom()).record()
+                              || view(log.get(), search)
+                                      .resolveOffset(resolver, search.getFrom())
+                                      .record()
                                   == null));
     }
 
@@ -134,7 +139,7 @@ public final class SearchHandler {
       checkTopics();
       List<PartitionResults.Builder> results = new ArrayList<>();
       for (PartitionSearches partition : request.getPartitionsList()) {
-        TopicPartition topicPartition = name(partition);
+        TopicPartition topicPartition = toTopicPartition(partition);
         results.add(
             PartitionGuard.isolate(
                 scope,
@@ -153,7 +158,7 @@ public final class SearchHandler {
     }
 
     private void requireSameTopic(PartitionSearches partition) {
-      WhenceException mismatch = mismatches.get(partition.getTopic());
+      WhenceException mismatch = topicErrors.get(partition.getTopic());
       if (mismatch != null) {
         throw mismatch;
       }
@@ -161,7 +166,7 @@ public final class SearchHandler {
 
     private PartitionResults.Builder results(PartitionSearches partition, PartitionAccess access) {
       requireSameTopic(partition);
-      TopicPartition topicPartition = name(partition);
+      TopicPartition topicPartition = toTopicPartition(partition);
       TopicReads topic = reads.topic(topicPartition.topic());
       long stalenessMs = topic.stalenessMs(topicPartition.partition());
       LogSnapshot log =
@@ -173,7 +178,8 @@ public final class SearchHandler {
               .setUncommitted(Protos.bounds(log.bounds(IsolationLevel.READ_UNCOMMITTED)))
               .setCommitted(Protos.bounds(log.bounds(IsolationLevel.READ_COMMITTED)))
               .setStalenessMs(stalenessMs);
-      Protos.setAge(topic.compactionCheckAgeMs(topicPartition.partition()), results::setCompactionCheckAgeMs);
+      Protos.setAge(
+          topic.compactionCheckAgeMs(topicPartition.partition()), results::setCompactionCheckAgeMs);
       for (LogSearch search : partition.getSearchesList()) {
         SearchResult result =
             PartitionGuard.isolate(
@@ -201,13 +207,15 @@ public final class SearchHandler {
       return switch (search.getKind()) {
         case KIND_POSITION -> SearchResults.of(log.resolve(position(search)).value());
         case KIND_WINDOW ->
-            SearchResults.of(log.window(resolver, new TimeWindow(from, to)).value());
-        case KIND_OFFSET -> SearchResults.of(log.offset(resolver, from));
+            SearchResults.of(log.resolveWindow(resolver, new TimeWindow(from, to)).value());
+        case KIND_OFFSET -> SearchResults.of(log.resolveOffset(resolver, from));
         case KIND_COUNT ->
-            SearchResult.newBuilder().setRecordCount(log.count(from, to).orElseThrow()).build();
-        case KIND_TIMES -> SearchResults.of(log.times(from, to));
-        case KIND_UNREAD -> SearchResults.of(log.unread(from));
-        case KIND_EPOCH_END -> SearchResults.ofOffset(log.epochEnd(Math.toIntExact(from)));
+            SearchResult.newBuilder()
+                .setRecordCount(log.countRecords(from, to).orElseThrow())
+                .build();
+        case KIND_TIMES -> SearchResults.of(log.summarizeTimestamps(from, to));
+        case KIND_UNREAD -> SearchResults.of(log.summarizeUnread(from));
+        case KIND_EPOCH_END -> SearchResults.ofOffset(log.epochEndOffset(Math.toIntExact(from)));
         case KIND_HISTOGRAM ->
             SearchResults.of(log.histogram(new TimeBuckets(from, to, search.getBucketMs())));
         case KIND_UNSPECIFIED, UNRECOGNIZED ->

@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Sends the searches of several partitions to another Whence node in one {@link SearchRequest}.
  *
- * @param localOnly whether the node searches its replicas without checking the leaders' log end offsets
+ * @param localOnly whether the node searches its replicas without checking the leaders' log end
+ *     offsets
  * @param pin whether the node retains its log snapshots for later requests
  */
 record SearchProtocol(boolean localOnly, boolean pin)

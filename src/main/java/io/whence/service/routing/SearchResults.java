@@ -24,7 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts search results to and from the protobuf messages that Whence nodes exchange. The {@code startCut} field indicates that deleted records could have changed the result. */
+/**
+ * Converts search results to and from the protobuf messages that Whence nodes exchange. The {@code
+ * startCut} field indicates that deleted records could have changed the result.
+ */
 final class SearchResults {
   private static final Map<io.whence.v1.Outcome, Outcome> OUTCOMES =
       Stream.of(Outcome.values()).collect(Collectors.toMap(Protos::outcome, value -> value));
@@ -35,44 +38,44 @@ final class SearchResults {
   private SearchResults() {}
 
   static SearchResult of(Resolution modelResult) {
-    return startingWith(modelResult.record())
+    return builderWithFirstRecord(modelResult.record())
         .setOutcome(Protos.outcome(modelResult.outcome()))
         .setOffset(modelResult.offset())
         .setBoundaryOffset(modelResult.boundaryOffset())
-        .setStartCut(modelResult.startCut())
+        .setStartCut(modelResult.affectedByDeletion())
         .build();
   }
 
   static SearchResult of(WindowResolution modelResult) {
     SearchResult.Builder result =
-        startingWith(modelResult.firstRecord())
+        builderWithFirstRecord(modelResult.firstRecord())
             .setOutcome(Protos.outcome(modelResult.outcome()))
             .setRecordCount(modelResult.recordCount())
             .setOutsideCount(modelResult.outsideCount())
-            .setStartCut(modelResult.startCut());
+            .setStartCut(modelResult.affectedByDeletion());
     Optional.ofNullable(modelResult.lastRecord()).map(Protos::record).ifPresent(result::setLast);
     Optional.ofNullable(modelResult.range()).map(Protos::range).ifPresent(result::setRange);
     return result.build();
   }
 
   static SearchResult of(OffsetResolution modelResult) {
-    return startingWith(modelResult.record())
+    return builderWithFirstRecord(modelResult.record())
         .setOutcome(Protos.outcome(modelResult.outcome()))
         .setExact(modelResult.exact())
-        .setStartCut(modelResult.startCut())
+        .setStartCut(modelResult.belowLogStart())
         .build();
   }
 
   static SearchResult of(RecordTimes modelResult) {
     return SearchResult.newBuilder()
         .setRecordCount(modelResult.recordCount())
-        .setTimedCount(modelResult.timedCount())
+        .setTimedCount(modelResult.timestampedCount())
         .setTimestampMs(modelResult.minTimestampMs())
         .build();
   }
 
   static SearchResult of(UnreadRecords modelResult) {
-    return startingWith(modelResult.first())
+    return builderWithFirstRecord(modelResult.first())
         .setRecordCount(modelResult.recordCount())
         .setTimestampMs(modelResult.maxTimestampMs())
         .build();
@@ -82,7 +85,9 @@ final class SearchResults {
     SearchResult.Builder result =
         SearchResult.newBuilder().setUnindexedBuckets(modelResult.unindexedBuckets());
     Arrays.stream(modelResult.counts()).forEach(result::addCounts);
-    Optional.ofNullable(modelResult.unindexed()).map(Protos::range).ifPresent(result::setRange);
+    Optional.ofNullable(modelResult.unindexedRange())
+        .map(Protos::range)
+        .ifPresent(result::setRange);
     return result.build();
   }
 
@@ -96,7 +101,7 @@ final class SearchResults {
     return new Resolution(
         outcome(result),
         result.getOffset(),
-        first(result),
+        firstRecord(result),
         result.getBoundaryOffset(),
         bounds,
         result.getStartCut(),
@@ -109,7 +114,7 @@ final class SearchResults {
         range(result),
         result.getRecordCount(),
         result.getOutsideCount(),
-        first(result),
+        firstRecord(result),
         result.hasLast() ? stamp(result.getLast()) : null,
         bounds,
         result.getStartCut(),
@@ -120,7 +125,7 @@ final class SearchResults {
     return new OffsetResolution(
         outcome(result),
         result.getExact(),
-        first(result),
+        firstRecord(result),
         bounds,
         result.getStartCut(),
         Origin.PEER);
@@ -132,7 +137,7 @@ final class SearchResults {
   }
 
   static UnreadRecords unread(SearchResult result) {
-    return new UnreadRecords(result.getRecordCount(), first(result), result.getTimestampMs());
+    return new UnreadRecords(result.getRecordCount(), firstRecord(result), result.getTimestampMs());
   }
 
   static Histogram histogram(SearchResult result, LogBounds bounds) {
@@ -141,11 +146,11 @@ final class SearchResults {
     return new Histogram(counts, result.getUnindexedBuckets(), range(result), bounds, Origin.PEER);
   }
 
-  static @Nullable RecordStamp first(SearchResult result) {
+  static @Nullable RecordStamp firstRecord(SearchResult result) {
     return result.hasFirst() ? stamp(result.getFirst()) : null;
   }
 
-  private static SearchResult.Builder startingWith(@Nullable RecordStamp first) {
+  private static SearchResult.Builder builderWithFirstRecord(@Nullable RecordStamp first) {
     SearchResult.Builder result = SearchResult.newBuilder();
     return first == null ? result : result.setFirst(Protos.record(first));
   }

@@ -26,14 +26,14 @@ final class AppendBatches {
 
   /** Returns one batch for each entry, in order. */
   static List<AppendBatch> of(AppendRequest request, CallLimits limits) {
-    QueryChecks.requireSome(request.getEntriesList(), "entries");
+    QueryChecks.requireNonEmpty(request.getEntriesList(), "entries");
     PartitionBudget entries = new PartitionBudget(limits.partitions(), "entries");
     PartitionBudget records = new PartitionBudget(limits.appendRecords(), "records");
     List<AppendBatch> batches = new ArrayList<>(request.getEntriesCount());
     for (int i = 0; i < request.getEntriesCount(); i++) {
       FieldPath field = FieldPath.of("entries", i);
-      entries.take(1, field);
-      records.take(request.getEntries(i).getRecordsCount(), field.child("records"));
+      entries.add(1, field);
+      records.add(request.getEntries(i).getRecordsCount(), field.child("records"));
       batches.add(batch(request.getEntries(i), field));
     }
     return batches;

@@ -23,7 +23,10 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Handles the Append RPC. Each entry of a request is a batch of records for one partition. All entries are appended concurrently, and the results are returned in request order. */
+/**
+ * Handles the Append RPC. Each entry of a request is a batch of records for one partition. All
+ * entries are appended concurrently, and the results are returned in request order.
+ */
 public final class AppendHandler {
   /**
    * The header that {@code whence replay} adds to each replayed record, after its original headers.
@@ -40,7 +43,7 @@ public final class AppendHandler {
     List<CompletableFuture<AppendResult>> results = new ArrayList<>(batches.size());
     for (int i = 0; i < batches.size(); i++) {
       scope.cancellation().check();
-      results.add(entry(request.getEntries(i), batches.get(i), writer, scope));
+      results.add(appendEntry(request.getEntries(i), batches.get(i), writer, scope));
     }
     return Uni.createFrom()
         .completionStage(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)))
@@ -48,7 +51,10 @@ public final class AppendHandler {
         .invoke(response -> auditReplay(request, response, source, scope));
   }
 
-  /** Writes an audit event for each entry that was sent by {@code whence replay}. Other appends are too frequent to audit. */
+  /**
+   * Writes an audit event for each entry that was sent by {@code whence replay}. Other appends are
+   * too frequent to audit.
+   */
   private static void auditReplay(
       AppendRequest request, AppendResponse response, String source, CallScope scope) {
     for (int i = 0; i < request.getEntriesCount(); i++) {
@@ -79,9 +85,9 @@ public final class AppendHandler {
     return response.build();
   }
 
-  private static CompletableFuture<AppendResult> entry(
+  private static CompletableFuture<AppendResult> appendEntry(
       AppendEntry entry, AppendBatch batch, SourceWriter writer, CallScope scope) {
-    return stage(entry, batch, writer)
+    return startAppend(entry, batch, writer)
         .handle(
             (range, failure) ->
                 failure == null
@@ -91,7 +97,10 @@ public final class AppendHandler {
         .toCompletableFuture();
   }
 
-  /** Records an entry's outcome in the metrics. Entries are counted separately because a failed entry does not fail the call. */
+  /**
+   * Records an entry's outcome in the metrics. Entries are counted separately because a failed
+   * entry does not fail the call.
+   */
   private static AppendResult countResult(AppendResult result, CallScope scope) {
     String reason =
         result.hasError()
@@ -101,7 +110,7 @@ public final class AppendHandler {
     return result;
   }
 
-  private static CompletionStage<OffsetRange> stage(
+  private static CompletionStage<OffsetRange> startAppend(
       AppendEntry entry, AppendBatch batch, SourceWriter writer) {
     try {
       return writer.append(new TopicPartition(entry.getTopic(), entry.getPartition()), batch);

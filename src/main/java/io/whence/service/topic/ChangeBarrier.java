@@ -21,8 +21,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the response to a topic change (topic creation, topic deletion or record deletion) until every reachable Whence node has applied the change.
- * The change is already durable, so a node that does not respond cannot fail the call; that node discovers the change in its next metadata refresh.
+ * Delays the response to a topic change (topic creation, topic deletion or record deletion) until
+ * every reachable Whence node has applied the change. The change is already durable, so a node that
+ * does not respond cannot fail the call; that node discovers the change in its next metadata
+ * refresh.
  *
  * @param <Q> the message that describes the change
  */
@@ -81,7 +83,8 @@ public record ChangeBarrier<Q extends Message>(
     try {
       return KafkaWait.begin();
     } catch (WhenceException overloaded) {
-      // Too many workers are already waiting for Kafka. Wait anyway, without releasing this thread's
+      // Too many workers are already waiting for Kafka. Wait anyway, without releasing this
+      // thread's
       // slot in the worker pool, because a completed write must not be reported as rejected.
       return null;
     }

@@ -26,7 +26,7 @@ final class EventTimes {
         requestedField.isEmpty() ? Optional.empty() : Optional.of(parse(requestedField));
     for (String topic : topics) {
       requestedSpec
-          .or(() -> source.eventTime().map(setting -> setting.of(topic)))
+          .or(() -> source.eventTime().map(setting -> setting.specFor(topic)))
           .ifPresent(
               spec -> extractors.put(topic, new EventTimeExtractor(spec, scope.decoder(source))));
     }
@@ -45,7 +45,10 @@ final class EventTimes {
     return !extractors.isEmpty();
   }
 
-  /** Returns the specification of a topic's event-time field, or an empty string if the topic has none. */
+  /**
+   * Returns the specification of a topic's event-time field, or an empty string if the topic has
+   * none.
+   */
   String field(String topic) {
     EventTimeExtractor extractor = extractors.get(topic);
     return extractor == null ? "" : extractor.spec().toString();

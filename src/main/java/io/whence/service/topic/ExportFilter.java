@@ -24,8 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the records that match the filters of an ExportRecords request. It decodes a key or value only after the cheaper filters have
- * matched. Not thread-safe.
+ * Selects the records that match the filters of an ExportRecords request. It decodes a key or value
+ * only after the cheaper filters have matched. Not thread-safe.
  */
 final class ExportFilter {
   private static final int MAX_SUBSTRING_BYTES = 1024;
@@ -35,16 +35,16 @@ final class ExportFilter {
   private final RecordMapper mapper;
   private final EventTimes eventTimes;
   private final byte[] key;
-  private final Object keyDocument;
+  private final Object parsedKey;
 
   /**
-   * The bytes to search for, decoded as Latin-1. Latin-1 maps each byte to one character, so searching for this string is equivalent to
-   * searching for the bytes.
+   * The bytes to search for, decoded as Latin-1. Latin-1 maps each byte to one character, so
+   * searching for this string is equivalent to searching for the bytes.
    */
   private final String substring;
 
-  private long undecodableOmitted;
-  private long withoutEventTime;
+  private long undecodableOmittedCount;
+  private long withoutEventTimeCount;
   private String withoutEventTimeExample = "";
 
   ExportFilter(ExportRecordsRequest request, RecordMapper mapper, EventTimes eventTimes) {
@@ -52,7 +52,7 @@ final class ExportFilter {
     this.mapper = mapper;
     this.eventTimes = eventTimes;
     key = request.getKey().toByteArray();
-    keyDocument = mapper.decodes() ? parseKey(request.getKey().toStringUtf8()) : "";
+    parsedKey = mapper.decodes() ? parseKey(request.getKey().toStringUtf8()) : "";
     substring = request.getContains().toString(ISO_8859_1);
   }
 
@@ -75,23 +75,24 @@ final class ExportFilter {
   }
 
   /** Returns whether {@link #match} can block on the Schema Registry. */
-  boolean mayWait() {
+  boolean mayBlock() {
     return mapper.decodes() || eventTimes.isEnabled();
   }
 
   /**
-   * Sets the response fields that report which filter options were applied. Also reports how many records since the previous response could not be decoded or had no event time.
+   * Sets the response fields that report which filter options were applied. Also reports how many
+   * records since the previous response could not be decoded or had no event time.
    */
   void report(ExportRecordsResponse.Builder response) {
     response
         .setDecoded(mapper.decodes())
         .setHeadersFiltered(request.getHeadersCount() > 0)
-        .setUndecodableOmittedCount(undecodableOmitted)
+        .setUndecodableOmittedCount(undecodableOmittedCount)
         .setEventTimeApplied(eventTimes.isEnabled())
-        .setWithoutEventTimeCount(withoutEventTime)
+        .setWithoutEventTimeCount(withoutEventTimeCount)
         .setWithoutEventTimeExample(withoutEventTimeExample);
-    undecodableOmitted = 0;
-    withoutEventTime = 0;
+    undecodableOmittedCount = 0;
+    withoutEventTimeCount = 0;
     withoutEventTimeExample = "";
   }
 
@@ -105,26 +106,27 @@ final class ExportFilter {
     boolean inWindow =
         isInWindow(
             eventTime.isPresent() ? eventTime.get().timestampMs() : record.stamp().timestampMs());
-    // A record without an event time is counted in the response only if it passes the other filters.
+    // A record without an event time is counted in the response only if it passes the other
+    // filters.
     EventTime.Unusable problem =
         eventTime.orElse(null) instanceof EventTime.Unusable unusable ? unusable : null;
     if (!inWindow && problem == null) {
       return null;
     }
     Optional<Decoded> decodedKey = mapper.key(record);
-    if (request.hasKey() && !Arrays.equals(record.key(), key) && !isKey(decodedKey)) {
-      countOmitted(decodedKey);
+    if (request.hasKey() && !Arrays.equals(record.key(), key) && !matchesDecodedKey(decodedKey)) {
+      countIfUndecodable(decodedKey);
       return null;
     }
     Optional<Decoded> decodedValue = mapper.value(record);
     if (request.hasContains()) {
       byte[] text = decodedValue.map(Decoded::json).orElse(record.value());
       if (text == null || !new String(text, ISO_8859_1).contains(substring)) {
-        countOmitted(decodedValue);
+        countIfUndecodable(decodedValue);
         return null;
       }
     }
-    if (problem != null && withoutEventTime++ == 0) {
+    if (problem != null && withoutEventTimeCount++ == 0) {
       withoutEventTimeExample =
           "%s partition %s offset %s: %s"
               .formatted(
@@ -136,9 +138,9 @@ final class ExportFilter {
     return inWindow ? RecordMapper.message(record, decodedKey, decodedValue, eventTime) : null;
   }
 
-  private void countOmitted(Optional<Decoded> decoded) {
+  private void countIfUndecodable(Optional<Decoded> decoded) {
     if (decoded.isPresent() && decoded.get().json() == null) {
-      undecodableOmitted++;
+      undecodableOmittedCount++;
     }
   }
 
@@ -165,14 +167,14 @@ final class ExportFilter {
             || Arrays.equals(header.value(), expected.getValue().toByteArray()));
   }
 
-  private boolean isKey(Optional<Decoded> decoded) {
+  private boolean matchesDecodedKey(Optional<Decoded> decoded) {
     return decoded
         .map(Decoded::json)
         .filter(
             json ->
                 Arrays.equals(json, key)
                     || comparable(JsonParser.parseString(new String(json, UTF_8)))
-                        .equals(keyDocument))
+                        .equals(parsedKey))
         .isPresent();
   }
 
@@ -186,7 +188,8 @@ final class ExportFilter {
 
   /**
    * Converts JSON to a value whose equality ignores the order of fields. Numbers are compared as
-   * text, because Gson would round them to doubles, and because Protobuf's JSON mapping writes 64-bit integers as strings.
+   * text, because Gson would round them to doubles, and because Protobuf's JSON mapping writes
+   * 64-bit integers as strings.
    */
   private static Object comparable(JsonElement json) {
     if (json.isJsonObject()) {

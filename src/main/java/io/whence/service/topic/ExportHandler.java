@@ -15,7 +15,7 @@ import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
-import io.whence.service.request.SameTopic;
+import io.whence.service.request.TopicIdCheck;
 import io.whence.source.LogSource;
 import io.whence.source.RecordScan;
 import io.whence.v1.ExportRange;
@@ -33,12 +33,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Handles ExportRecords. The records for each response are read in a separate worker task, which starts only when the client is ready for that response. A slow client therefore does not block a thread. Thread-safe.
+ * Handles ExportRecords. The records for each response are read in a separate worker task, which
+ * starts only when the client is ready for that response. A slow client therefore does not block a
+ * thread. Thread-safe.
  */
 public final class ExportHandler {
   /**
-   * The maximum number of concurrent exports: one per 128 MiB of heap, because each export buffers several
-   * fetches.
+   * The maximum number of concurrent exports: one per 128 MiB of heap, because each export buffers
+   * several fetches.
    */
   static final int MAX_EXPORTS =
       (int) Math.max(2, Math.min(16, Runtime.getRuntime().maxMemory() >> 27));
@@ -65,7 +67,7 @@ public final class ExportHandler {
     List<RecordScan.Range> ranges = ranges(request, scope.limits().partitions());
     ExportFilter.validate(request);
     long limit = request.hasLimit() ? request.getLimit() : Long.MAX_VALUE;
-    QueryChecks.requireBetween1And(Long.MAX_VALUE, limit, FieldPath.of("limit"));
+    QueryChecks.requirePositiveAtMost(Long.MAX_VALUE, limit, FieldPath.of("limit"));
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     LogSource source = scope.source(request.getSource());
@@ -79,7 +81,7 @@ public final class ExportHandler {
         scan,
         new ExportFilter(request, mapper, eventTimes),
         limit,
-        () -> ids.forEach((topic, id) -> SameTopic.require(source, topic, id)));
+        () -> ids.forEach((topic, id) -> TopicIdCheck.require(source, topic, id)));
   }
 
   /** Returns the current ID of each topic, after checking it against the request. */
@@ -106,7 +108,10 @@ public final class ExportHandler {
     return ids;
   }
 
-  /** Writes the offset ranges to the audit log. The filters are omitted, because they can contain personal data. */
+  /**
+   * Writes the offset ranges to the audit log. The filters are omitted, because they can contain
+   * personal data.
+   */
   private static void audit(LogSource source, List<RecordScan.Range> ranges, CallScope scope) {
     Map<String, Map<String, List<Long>>> byTopic = new TreeMap<>();
     for (RecordScan.Range range : ranges) {
@@ -124,7 +129,7 @@ public final class ExportHandler {
   }
 
   private static List<RecordScan.Range> ranges(ExportRecordsRequest request, int maxRanges) {
-    QueryChecks.requireSome(request.getRangesList(), "ranges");
+    QueryChecks.requireNonEmpty(request.getRangesList(), "ranges");
     if (request.getRangesCount() > maxRanges) {
       throw BadRequests.tooMany(
           FieldPath.of("ranges"), request.getRangesCount(), maxRanges, "partitions");

@@ -23,22 +23,25 @@ final class ExportResponses implements AutoCloseable {
   private final RecordScan scan;
   private final ExportFilter filter;
   private final Runnable topicCheck;
-  private long remaining;
+  private long remainingRecords;
   private long responseBytes;
   private long startNanos;
 
-  /** The remaining records of a chunk (consecutive records from one partition) that did not fit into the previous response. */
-  private @Nullable Chunk pending;
+  /**
+   * The remaining records of a chunk (consecutive records from one partition) that did not fit into
+   * the previous response.
+   */
+  private @Nullable Chunk pendingChunk;
 
   ExportResponses(RecordScan scan, ExportFilter filter, long limit, Runnable topicCheck) {
     this.scan = scan;
     this.filter = filter;
-    this.remaining = limit;
+    this.remainingRecords = limit;
     this.topicCheck = topicCheck;
   }
 
   boolean hasNext() {
-    return remaining > 0 && (pending != null || scan.hasNext());
+    return remainingRecords > 0 && (pendingChunk != null || scan.hasNext());
   }
 
   ExportRecordsResponse next() {
@@ -47,8 +50,8 @@ final class ExportResponses implements AutoCloseable {
     responseBytes = 0;
     try {
       do {
-        response.addChunks(take(pending == null ? scan.next() : pending));
-      } while (hasNext() && responseBytes < RESPONSE_BYTES && !isOverdue());
+        response.addChunks(filterChunk(pendingChunk == null ? scan.next() : pendingChunk));
+      } while (hasNext() && responseBytes < RESPONSE_BYTES && !isTimeLimitReached());
     } finally {
       topicCheck.run(); // If the topic was recreated, this error replaces any read failure.
     }
@@ -59,22 +62,25 @@ final class ExportResponses implements AutoCloseable {
     return response.build();
   }
 
-  /** Returns whether the current response has reached its size or time limit. This method runs for every record, so it checks the time limit only if the filter can block on the Schema Registry. */
+  /**
+   * Returns whether the current response has reached its size or time limit. This method runs for
+   * every record, so it checks the time limit only if the filter can block on the Schema Registry.
+   */
   private boolean isFull() {
-    return responseBytes >= RESPONSE_BYTES || (filter.mayWait() && isOverdue());
+    return responseBytes >= RESPONSE_BYTES || (filter.mayBlock() && isTimeLimitReached());
   }
 
-  private boolean isOverdue() {
+  private boolean isTimeLimitReached() {
     return System.nanoTime() - startNanos >= RESPONSE_NANOS;
   }
 
-  private ExportChunk take(Chunk chunk) {
+  private ExportChunk filterChunk(Chunk chunk) {
     ExportChunk.Builder result = ExportChunk.newBuilder().setRangeIndex(chunk.rangeIndex());
     List<StoredRecord> records = chunk.records();
     for (int i = 0; i < records.size(); i++) {
       StoredRecord record = records.get(i);
-      if (remaining == 0 || (i > 0 && isFull())) {
-        pending =
+      if (remainingRecords == 0 || (i > 0 && isFull())) {
+        pendingChunk =
             new Chunk(chunk.rangeIndex(), records.subList(i, records.size()), chunk.nextOffset());
         return result.setNextOffset(record.stamp().offset()).build();
       }
@@ -82,10 +88,10 @@ final class ExportResponses implements AutoCloseable {
       if (match != null) {
         result.addRecords(match);
         responseBytes += match.getSerializedSize();
-        remaining--;
+        remainingRecords--;
       }
     }
-    pending = null;
+    pendingChunk = null;
     return result.setNextOffset(chunk.nextOffset()).build();
   }
 

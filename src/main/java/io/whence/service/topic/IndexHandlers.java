@@ -28,7 +28,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Handles StartIndex and DropIndex, which create and delete a topic's timestamp index in a source that indexes topics on demand. Each request is applied on this node and then on the other Whence nodes. Both requests are idempotent.
+ * Handles StartIndex and DropIndex, which create and delete a topic's timestamp index in a source
+ * that indexes topics on demand. Each request is applied on this node and then on the other Whence
+ * nodes. Both requests are idempotent.
  */
 public final class IndexHandlers {
   public static final PeerMethod<StartIndexRequest, Empty> PEER_START =
@@ -44,8 +46,8 @@ public final class IndexHandlers {
     requireTime(request.getFromMs(), "from_ms");
     LogSource source = scope.source(request.getSource());
     String topic = request.getTopic();
-    return change(source, topic, scope, index -> index.start(topic, request.getFromMs()))
-        .chain(() -> onPeers(source, PEER_START, request, scope))
+    return applyLocally(source, topic, scope, index -> index.start(topic, request.getFromMs()))
+        .chain(() -> forwardToPeers(source, PEER_START, request, scope))
         .replaceWith(
             () ->
                 StartIndexResponse.newBuilder()
@@ -57,8 +59,8 @@ public final class IndexHandlers {
   public static Uni<DropIndexResponse> drop(DropIndexRequest request, CallScope scope) {
     LogSource source = scope.source(request.getSource());
     String topic = request.getTopic();
-    return change(source, topic, scope, index -> index.drop(topic))
-        .chain(() -> onPeers(source, PEER_DROP, request, scope))
+    return applyLocally(source, topic, scope, index -> index.drop(topic))
+        .chain(() -> forwardToPeers(source, PEER_DROP, request, scope))
         .replaceWith(
             () ->
                 DropIndexResponse.newBuilder()
@@ -69,14 +71,15 @@ public final class IndexHandlers {
   /** Handles {@link #PEER_START}. */
   public static Uni<Empty> startForPeer(StartIndexRequest request, CallScope scope) {
     String topic = request.getTopic();
-    return change(scope.source(""), topic, scope, index -> index.start(topic, request.getFromMs()))
+    return applyLocally(
+            scope.source(""), topic, scope, index -> index.start(topic, request.getFromMs()))
         .replaceWith(Empty.getDefaultInstance());
   }
 
   /** Handles {@link #PEER_DROP}. */
   public static Uni<Empty> dropForPeer(DropIndexRequest request, CallScope scope) {
     String topic = request.getTopic();
-    return change(scope.source(""), topic, scope, index -> index.drop(topic))
+    return applyLocally(scope.source(""), topic, scope, index -> index.drop(topic))
         .replaceWith(Empty.getDefaultInstance());
   }
 
@@ -89,7 +92,7 @@ public final class IndexHandlers {
     }
   }
 
-  private static Uni<Void> change(
+  private static Uni<Void> applyLocally(
       LogSource source, String topic, CallScope scope, Consumer<OnDemandIndex> change) {
     if (topic.isEmpty()) {
       throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
@@ -116,7 +119,7 @@ public final class IndexHandlers {
                     source.name()));
   }
 
-  private static <Q extends Message> Uni<Void> onPeers(
+  private static <Q extends Message> Uni<Void> forwardToPeers(
       LogSource source, PeerMethod<Q, Empty> method, Q request, CallScope scope) {
     Map<Member, Q> requests = new HashMap<>();
     scope
@@ -126,16 +129,16 @@ public final class IndexHandlers {
             cluster ->
                 scope
                     .peers()
-                    .others(source, cluster.members())
+                    .remotePeers(source, cluster.members())
                     .forEach(peer -> requests.put(peer.member(), request)));
     return requests.isEmpty()
         ? Uni.createFrom().voidItem()
         : PeerReply.gather(scope, source, method, requests)
-            .invoke(replies -> requireAll(source, replies))
+            .invoke(replies -> requireAllSucceeded(source, replies))
             .replaceWithVoid();
   }
 
-  private static void requireAll(LogSource source, Map<Member, PeerReply<Empty>> replies) {
+  private static void requireAllSucceeded(LogSource source, Map<Member, PeerReply<Empty>> replies) {
     String problems =
         replies.entrySet().stream()
             .filter(reply -> !reply.getValue().problem().isEmpty())

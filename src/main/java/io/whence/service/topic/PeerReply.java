@@ -42,7 +42,8 @@ record PeerReply<R extends Message>(R response, String problem) {
                               (response, failure) ->
                                   failure == null
                                       ? new PeerReply<>(response, "")
-                                      : new PeerReply<>(method.response(), explain(failure)))));
+                                      : new PeerReply<>(
+                                          method.response(), describeFailure(failure)))));
           return pending;
         };
     PeerReply<R> timedOut = new PeerReply<>(method.response(), "the node did not respond in time");
@@ -57,7 +58,7 @@ record PeerReply<R extends Message>(R response, String problem) {
                             Map.Entry::getKey, entry -> entry.getValue().getNow(timedOut))));
   }
 
-  private static String explain(Throwable failure) {
+  private static String describeFailure(Throwable failure) {
     return FailureText.of(Failures.unwrap(failure));
   }
 }

@@ -14,7 +14,7 @@ import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
-import io.whence.service.request.SameTopic;
+import io.whence.service.request.TopicIdCheck;
 import io.whence.source.LogSource;
 import io.whence.source.ReadRange;
 import io.whence.v1.ReadRecord;
@@ -39,9 +39,9 @@ public final class ReadHandler {
     QueryChecks.requirePartition(request.getPartition(), FieldPath.of("partition"));
     QueryChecks.requireOffset(request.getOffset(), FieldPath.of("offset"));
     int maxRecords = request.hasMaxRecords() ? request.getMaxRecords() : DEFAULT_RECORDS;
-    QueryChecks.requireBetween1And(MAX_RECORDS, maxRecords, FieldPath.of("max_records"));
+    QueryChecks.requirePositiveAtMost(MAX_RECORDS, maxRecords, FieldPath.of("max_records"));
     int maxBytes = request.hasMaxBytes() ? request.getMaxBytes() : DEFAULT_BYTES;
-    QueryChecks.requireBetween1And(MAX_BYTES, maxBytes, FieldPath.of("max_bytes"));
+    QueryChecks.requirePositiveAtMost(MAX_BYTES, maxBytes, FieldPath.of("max_bytes"));
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     LogSource source = scope.source(request.getSource());
@@ -51,15 +51,15 @@ public final class ReadHandler {
         RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), source, scope);
     EventTimes eventTimes =
         new EventTimes(request.getEventTime(), List.of(partition.topic()), source, scope);
-    ReadYourWrites.confirm(
+    ReadYourWrites.awaitCatchUp(
             source, partition.topic(), List.of(partition.partition()), scope.cancellation())
-        .requireConfirmed(partition);
+        .requireCaughtUp(partition);
     LogSnapshot log = source.snapshotForRead(partition, scope.cancellation());
     LogBounds bounds = log.bounds(isolation);
     long offset = offset(request, partition, bounds);
     ReadRange range = new ReadRange(partition, offset, maxRecords, maxBytes, isolation);
     List<StoredRecord> records =
-        SameTopic.read(
+        TopicIdCheck.read(
             source,
             request.getTopic(),
             topicId,

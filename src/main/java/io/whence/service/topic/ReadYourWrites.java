@@ -21,15 +21,18 @@ import java.util.List;
 final class ReadYourWrites {
   private ReadYourWrites() {}
 
-  /** The outcome of {@link #confirm}. */
+  /** The outcome of {@link #awaitCatchUp}. */
   @FunctionalInterface
-  interface Confirmed {
+  interface ReplicaCatchUpOutcome {
     /** Throws the replication error if the partition's replica did not catch up with its leader. */
-    void requireConfirmed(TopicPartition partition);
+    void requireCaughtUp(TopicPartition partition);
   }
 
-  /** Blocks until the local replicas of the partitions have caught up with their leaders. Returns immediately unless the source is a Kafka cluster that Whence can write to. */
-  static Confirmed confirm(
+  /**
+   * Blocks until the local replicas of the partitions have caught up with their leaders. Returns
+   * immediately unless the source is a Kafka cluster that Whence can write to.
+   */
+  static ReplicaCatchUpOutcome awaitCatchUp(
       LogSource source, String topic, List<Integer> partitions, Cancellation cancellation) {
     if (!source.isFollower() || source.writer().isEmpty()) {
       return partition -> {};

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts stored records to protobuf messages, and decodes their keys and values if the request
- * sets {@code decode}. Decoding can block on the Schema Registry, so this class must be used on a worker thread.
- * Thread-safe.
+ * sets {@code decode}. Decoding can block on the Schema Registry, so this class must be used on a
+ * worker thread. Thread-safe.
  */
 final class RecordMapper {
   private final @Nullable RecordDecoder decoder;
@@ -66,16 +66,18 @@ final class RecordMapper {
   Optional<Decoded> key(StoredRecord record) {
     return decoder == null || keepRawKeys
         ? Optional.empty()
-        : decoder.key(record.key(), record.headers());
+        : decoder.decodeKey(record.key(), record.headers());
   }
 
   Optional<Decoded> value(StoredRecord record) {
-    return decoder == null ? Optional.empty() : decoder.value(record.value(), record.headers());
+    return decoder == null
+        ? Optional.empty()
+        : decoder.decodeValue(record.value(), record.headers());
   }
 
   /**
-   * Builds the protobuf message for a record. The record's byte arrays are wrapped without copying, because they are never
-   * modified.
+   * Builds the protobuf message for a record. The record's byte arrays are wrapped without copying,
+   * because they are never modified.
    */
   static ReadRecord message(
       StoredRecord stored,

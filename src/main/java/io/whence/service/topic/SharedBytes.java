@@ -21,7 +21,8 @@ final class SharedBytes extends ByteOutput {
   }
 
   /**
-   * Returns an array that must not be modified. The backing array is returned if it contains exactly the given bytes. Otherwise, a copy is returned.
+   * Returns an array that must not be modified. The backing array is returned if it contains
+   * exactly the given bytes. Otherwise, a copy is returned.
    */
   static byte[] of(ByteString bytes) {
     SharedBytes output = new SharedBytes(bytes.size());

@@ -57,8 +57,8 @@ final class TimestampReports {
             .setRecordCount(survey.recordCount())
             .setFuture(proto(survey.future()))
             .setMissing(proto(survey.missing()))
-            .setDisordered(proto(survey.disordered()))
-            .setMaxDisorderMs(survey.maxDisorderMs());
+            .setDisordered(proto(survey.outOfOrder()))
+            .setMaxDisorderMs(survey.maxOutOfOrderMs());
     retention
         .firstBlockingOffset(log.segments(), scope.serverTimeMs())
         .ifPresent(
@@ -66,13 +66,13 @@ final class TimestampReports {
                 report
                     .addEffects(TimestampEffect.TIMESTAMP_EFFECT_RETENTION_HELD)
                     .setRetentionHeldFromOffset(offset));
-    add(survey.future(), TimestampEffect.TIMESTAMP_EFFECT_REACHED_EARLY, report);
-    add(survey.missing(), TimestampEffect.TIMESTAMP_EFFECT_NOT_FOUND_BY_TIME, report);
-    add(survey.disordered(), TimestampEffect.TIMESTAMP_EFFECT_MIXED_RANGES, report);
+    addEffectIfAny(survey.future(), TimestampEffect.TIMESTAMP_EFFECT_REACHED_EARLY, report);
+    addEffectIfAny(survey.missing(), TimestampEffect.TIMESTAMP_EFFECT_NOT_FOUND_BY_TIME, report);
+    addEffectIfAny(survey.outOfOrder(), TimestampEffect.TIMESTAMP_EFFECT_MIXED_RANGES, report);
     return report.build();
   }
 
-  private static void add(
+  private static void addEffectIfAny(
       io.whence.model.UnusualRecords records,
       TimestampEffect effect,
       TimestampReport.Builder report) {
@@ -91,9 +91,9 @@ final class TimestampReports {
   /**
    * The topic settings that govern time-based retention.
    *
-   * @param futureBlocks whether a future timestamp prevents a segment's deletion
+   * @param futureTimestampsBlockDeletion whether a future timestamp prevents a segment's deletion
    */
-  record RetentionRule(boolean deletesByAge, boolean futureBlocks) {
+  record RetentionRule(boolean deletesByAge, boolean futureTimestampsBlockDeletion) {
     static RetentionRule of(LogSource source, Map<String, String> config) {
       return new RetentionRule(
           source.writer().isPresent()
@@ -106,7 +106,10 @@ final class TimestampReports {
       return config.getOrDefault(setting.key(), setting.defaultValue());
     }
 
-    /** Returns the base offset of the first segment that time-based retention cannot delete because its timestamps are in the future or missing. */
+    /**
+     * Returns the base offset of the first segment that time-based retention cannot delete because
+     * its timestamps are in the future or missing.
+     */
     OptionalLong firstBlockingOffset(List<SegmentInfo> segments, long nowMs) {
       return deletesByAge
           ? segments.stream()
@@ -119,7 +122,7 @@ final class TimestampReports {
     private boolean blocksRetention(TimestampHealth times, long nowMs) {
       return times.maxTimestampMs().isEmpty()
           ? times.recordCount() > 0
-          : futureBlocks && times.maxMs() > nowMs;
+          : futureTimestampsBlockDeletion && times.maxMs() > nowMs;
     }
   }
 }

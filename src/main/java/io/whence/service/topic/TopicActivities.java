@@ -69,7 +69,7 @@ final class TopicActivities {
     return RESOLVER.resolve(log, position, IsolationLevel.READ_UNCOMMITTED, scope.cancellation());
   }
 
-  static io.whence.v1.TopicActivity proto(TopicActivity activity) {
+  static io.whence.v1.TopicActivity toProto(TopicActivity activity) {
     io.whence.v1.TopicActivity.Builder proto =
         io.whence.v1.TopicActivity.newBuilder()
             .setAsOfMs(activity.asOfMs())

@@ -38,7 +38,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Handles the DescribeTopic RPC, which reports each partition's offsets, segments and index state. */
+/**
+ * Handles the DescribeTopic RPC, which reports each partition's offsets, segments and index state.
+ */
 public final class TopicDescriptions {
 
   public static final PeerMethod<DescribeTopicRequest, DescribeTopicResponse> PEER_METHOD =
@@ -80,13 +82,16 @@ public final class TopicDescriptions {
     List<Integer> requestedPartitions = request.getPartitionsList();
     TopicInfo topic = source.topic(request.getTopic());
     List<Integer> partitions =
-        requestedPartitions.isEmpty() ? IntStream.range(0, topic.partitionCount()).boxed().toList() : requestedPartitions;
+        requestedPartitions.isEmpty()
+            ? IntStream.range(0, topic.partitionCount()).boxed().toList()
+            : requestedPartitions;
     new PartitionBudget(scope.limits().partitions(), "partitions")
-        .take(partitions.size(), FieldPath.of("partitions"));
+        .add(partitions.size(), FieldPath.of("partitions"));
     Function<List<Integer>, DescribeTopicResponse> localDescriber =
         numbers -> describeLocally(request, scope, source, topic, numbers);
     return scope.peers().cluster(source).isPresent()
-        ? new ClusterDescription(scope, source, topic, partitions).describe(request, localDescriber)
+        ? new ClusterTopicDescriber(scope, source, topic, partitions)
+            .describe(request, localDescriber)
         : Uni.createFrom().item(localDescriber.apply(partitions));
   }
 
@@ -106,21 +111,25 @@ public final class TopicDescriptions {
         DescribeTopicResponse.newBuilder()
             .setTopic(TopicHandlers.summary(source, topic))
             .putAllConfig(topic.config());
-    // Wait for the replicas to catch up with their leaders. Failures are ignored, because DescribeTopic must also work during a broker outage.
-    ReadYourWrites.confirm(source, topic.name(), partitions, scope.cancellation());
-    PartitionLogs logs = source.logsOrBounds(topic.name(), partitions, scope.cancellation());
+    // Wait for the replicas to catch up with their leaders. Failures are ignored, because
+    // DescribeTopic must also work during a broker outage.
+    ReadYourWrites.awaitCatchUp(source, topic.name(), partitions, scope.cancellation());
+    PartitionLogs logs = source.logsForDescribe(topic.name(), partitions, scope.cancellation());
     Map<Integer, PartitionDescription> descriptions = new HashMap<>();
     TimestampReports reports = new TimestampReports(scope, source, topic);
     for (int number : partitions) {
       TopicPartition partition = new TopicPartition(topic.name(), number);
-      // Read the index progress before taking the log snapshot. Otherwise, the response could report a backfill (the download of older offsets) as finished, but omit the offsets that the backfill added.
+      // Read the index progress before taking the log snapshot. Otherwise, the response could
+      // report a backfill (the download of older offsets) as finished, but omit the offsets that
+      // the backfill added.
       Optional<IndexProgress> progress = source.indexProgress(partition);
       PartitionDescription.Builder description =
           descriptions
               .computeIfAbsent(
-                  number, unused -> partition(request, partition, logs, reports, scope))
+                  number, unused -> describePartition(request, partition, logs, reports, scope))
               .toBuilder();
-      progress.ifPresent(indexProgress -> setProgress(description.getIndexBuilder(), indexProgress));
+      progress.ifPresent(
+          indexProgress -> setProgress(description.getIndexBuilder(), indexProgress));
       ReplicaProgress replica = replicas.get(number);
       if (replica != null) {
         addReplica(description, source.cluster().orElseThrow().self().id(), replica);
@@ -130,7 +139,7 @@ public final class TopicDescriptions {
     return response.build();
   }
 
-  private static PartitionDescription partition(
+  private static PartitionDescription describePartition(
       DescribeTopicRequest request,
       TopicPartition partition,
       PartitionLogs logs,
@@ -172,8 +181,8 @@ public final class TopicDescriptions {
             .setLastStableOffset(log.lastStableOffset())
             .setSizeBytes(log.sizeBytes())
             .setSegmentCount(segments.size())
-            .setTimestamps(health(health, serverTimeMs))
-            .setPreload(preload(segments));
+            .setTimestamps(toProto(health, serverTimeMs))
+            .setPreload(preloadState(segments));
     UnreplicatedPrefix unreplicatedPrefix = log.unreplicatedPrefix();
     if (unreplicatedPrefix != null && !segments.isEmpty()) {
       description.setFollowedFrom(log.firstOffset());
@@ -181,9 +190,9 @@ public final class TopicDescriptions {
         description.getIndexBuilder().setCompleteFromMs(unreplicatedPrefix.timestampBoundMs());
       }
     }
-    log.damages().forEach(damage -> description.addDamages(damage(damage)));
+    log.damages().forEach(damage -> description.addDamages(toDamagedRange(damage)));
     if (withSegments) {
-      segments.forEach(segment -> description.addSegments(segment(segment)));
+      segments.forEach(segment -> description.addSegments(describeSegment(segment)));
     }
     return description;
   }
@@ -214,7 +223,7 @@ public final class TopicDescriptions {
     progress.remainingMs().ifPresent(status::setRemainingMs);
   }
 
-  private static PreloadState preload(List<SegmentInfo> segments) {
+  private static PreloadState preloadState(List<SegmentInfo> segments) {
     List<SegmentInfo> loaded = segments.stream().filter(SegmentInfo::preloaded).toList();
     return PreloadState.newBuilder()
         .setLoadedSegmentCount(loaded.size())
@@ -223,7 +232,7 @@ public final class TopicDescriptions {
         .build();
   }
 
-  private static SegmentDescription segment(SegmentInfo segment) {
+  private static SegmentDescription describeSegment(SegmentInfo segment) {
     SegmentDescription.Builder description =
         SegmentDescription.newBuilder()
             .setBaseOffset(segment.baseOffset())
@@ -238,7 +247,7 @@ public final class TopicDescriptions {
     return description.build();
   }
 
-  private static DamagedRange damage(Damage damage) {
+  private static DamagedRange toDamagedRange(Damage damage) {
     return DamagedRange.newBuilder()
         .setRange(Protos.range(damage.range()))
         .setPath(damage.path())
@@ -248,7 +257,7 @@ public final class TopicDescriptions {
         .build();
   }
 
-  private static io.whence.v1.TimestampHealth health(TimestampHealth health, long serverTimeMs) {
+  private static io.whence.v1.TimestampHealth toProto(TimestampHealth health, long serverTimeMs) {
     io.whence.v1.TimestampHealth.Builder proto =
         io.whence.v1.TimestampHealth.newBuilder()
             .setRecordCount(health.recordCount())

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Adds the topic-level fields to a DescribeTopic response: the state of the on-demand index (an index that is built only when the topic is queried), the estimated download size to build that index, and the topic's time range. In a Whence cluster, only the node that received the call computes these fields.
+ * Adds the topic-level fields to a DescribeTopic response: the state of the on-demand index (an
+ * index that is built only when the topic is queried), the estimated download size to build that
+ * index, and the topic's time range. In a Whence cluster, only the node that received the call
+ * computes these fields.
  */
 public final class TopicEstimates {
   private TopicEstimates() {}
@@ -25,31 +28,35 @@ public final class TopicEstimates {
     IndexHandlers.requireTime(request.getEstimateFromMs(), "estimate_from_ms");
     return TopicDescriptions.describe(request, scope)
         .map(DescribeTopicResponse::toBuilder)
-        .call(response -> addIndex(request, response, scope))
+        .call(response -> addIndexState(request, response, scope))
         .call(response -> addTimeRange(request, response, scope))
         .map(DescribeTopicResponse.Builder::build);
   }
 
-  private static Uni<?> addIndex(
+  private static Uni<?> addIndexState(
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
     Optional<OnDemandIndex> index = scope.source(request.getSource()).onDemandIndex();
     index.ifPresent(
-        onDemandIndex -> response.setIndex(IndexHandlers.describe(onDemandIndex.state(request.getTopic()))));
+        onDemandIndex ->
+            response.setIndex(IndexHandlers.describe(onDemandIndex.state(request.getTopic()))));
     if (index.isEmpty() || !request.getIncludeIndexEstimate()) {
       return Uni.createFrom().voidItem();
     }
     return index
         .get()
         .estimate(
-            request.getTopic(), request.getEstimateFromMs(), indexed(response), scope.brokerWait())
+            request.getTopic(),
+            request.getEstimateFromMs(),
+            indexedRanges(response),
+            scope.brokerWait())
         .invoke(
             download ->
                 download
-                    .map(TopicEstimates::estimate)
+                    .map(TopicEstimates::toProto)
                     .ifPresent(response.getIndexBuilder()::setEstimate));
   }
 
-  private static Map<Integer, OffsetRange> indexed(DescribeTopicResponse.Builder response) {
+  private static Map<Integer, OffsetRange> indexedRanges(DescribeTopicResponse.Builder response) {
     Map<Integer, OffsetRange> ranges = new HashMap<>();
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.getSegmentCount() > 0) {
@@ -62,12 +69,12 @@ public final class TopicEstimates {
     return ranges;
   }
 
-  private static DownloadEstimate estimate(ExpectedDownload download) {
+  private static DownloadEstimate toProto(ExpectedDownload download) {
     return DownloadEstimate.newBuilder()
         .setOffsetCount(download.offsets())
         .setRemoteOffsetCount(download.remoteOffsets())
         .setSizeBytes(download.bytes())
-        .setUnsizedPartitionCount(download.unsizedPartitions())
+        .setUnsizedPartitionCount(download.partitionsOfUnknownSize())
         .build();
   }
 
@@ -75,7 +82,9 @@ public final class TopicEstimates {
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
     LogSource source = scope.source(request.getSource());
     Optional<KafkaStatistics> statistics = source.statistics();
-    // The time range comes from ListOffsets, which returns record timestamps. Omit the range if the source indexes event times (times read from a record's key, value or header), because the two kinds of time are not comparable.
+    // The time range comes from ListOffsets, which returns record timestamps. Omit the range if the
+    // source indexes event times (times read from a record's key, value or header), because the two
+    // kinds of time are not comparable.
     if (statistics.isEmpty() || !request.getIncludeTimeRange() || source.eventTime().isPresent()) {
       return Uni.createFrom().voidItem();
     }

@@ -8,7 +8,7 @@ import io.whence.model.TopicName;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
-import io.whence.service.request.ClockFields;
+import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.QueryChecks;
 import io.whence.source.LogSource;
@@ -43,10 +43,12 @@ public final class TopicHandlers {
       TopicName.requireValid(request.getTopic());
     } catch (IllegalArgumentException e) {
       throw BadRequests.invalid(
-          field, request.getTopic(), BadRequests.shown(String.valueOf(e.getMessage())));
+          field,
+          request.getTopic(),
+          BadRequests.truncateForDisplay(String.valueOf(e.getMessage())));
     }
     int count = request.hasPartitionCount() ? request.getPartitionCount() : 1;
-    QueryChecks.requireBetween1And(MAX_PARTITIONS, count, FieldPath.of("partition_count"));
+    QueryChecks.requirePositiveAtMost(MAX_PARTITIONS, count, FieldPath.of("partition_count"));
     SourceWriter writer = scope.writer(request.getSource());
     LogSource source = scope.source(request.getSource());
     try {
@@ -68,7 +70,7 @@ public final class TopicHandlers {
     if (request.getTopic().isEmpty()) {
       throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
-    Optional<TopicId> expectedId = topicId(request.getTopicId());
+    Optional<TopicId> expectedId = parseTopicId(request.getTopicId());
     SourceWriter writer = scope.writer(request.getSource());
     LogSource source = scope.source(request.getSource());
     TopicSummary deleted = summary(source, writer.deleteTopic(request.getTopic(), expectedId));
@@ -87,7 +89,9 @@ public final class TopicHandlers {
       pipeline = pipeline.chain(() -> refresh(source, response, scope));
     }
     for (LogSource source : sources) {
-      pipeline = pipeline.chain(() -> add(source, request.getIncludeActivity(), response, scope));
+      pipeline =
+          pipeline.chain(
+              () -> addSourceAndTopics(source, request.getIncludeActivity(), response, scope));
     }
     return pipeline.replaceWith(response::build);
   }
@@ -101,7 +105,8 @@ public final class TopicHandlers {
   }
 
   /**
-   * Refreshes a source's topics. If the refresh fails, the response lists the cached topics and reports the failure.
+   * Refreshes a source's topics. If the refresh fails, the response lists the cached topics and
+   * reports the failure.
    */
   private static Uni<Void> refresh(
       LogSource source, ListTopicsResponse.Builder response, CallScope scope) {
@@ -123,13 +128,13 @@ public final class TopicHandlers {
             });
   }
 
-  private static Uni<Void> add(
+  private static Uni<Void> addSourceAndTopics(
       LogSource source,
       boolean withActivity,
       ListTopicsResponse.Builder response,
       CallScope scope) {
     boolean canList = canListTopics(source);
-    response.addSources(info(source, source.health().isServing(), scope));
+    response.addSources(sourceInfo(source, source.health().isServing(), scope));
     if (!canList) {
       return Uni.createFrom().voidItem();
     }
@@ -142,9 +147,10 @@ public final class TopicHandlers {
                 TopicSummary.Builder summary = summary(source, topic).toBuilder();
                 source
                     .statistics()
-                    .ifPresent(statistics -> summary.setIndexed(statistics.isIndexed(topic.name())));
+                    .ifPresent(
+                        statistics -> summary.setIndexed(statistics.isIndexed(topic.name())));
                 Optional.ofNullable(activity.get(topic.name()))
-                    .map(TopicActivities::proto)
+                    .map(TopicActivities::toProto)
                     .ifPresent(summary::setActivity);
                 response.addTopics(summary);
               }
@@ -152,7 +158,7 @@ public final class TopicHandlers {
         .replaceWithVoid();
   }
 
-  private static List<DownloadVolume> downloads(LogSource source) {
+  private static List<DownloadVolume> downloadVolumes(LogSource source) {
     return source.statistics().stream()
         .flatMap(statistics -> statistics.lastDayBytes().entrySet().stream())
         .map(
@@ -171,11 +177,11 @@ public final class TopicHandlers {
         .setTopic(topic.name())
         .setTopicId(topic.topicId().map(TopicId::toString).orElse(""))
         .setPartitionCount(topic.partitionCount())
-        .setEventTime(ClockFields.of(source, topic.name()))
+        .setEventTime(EventTimeFields.of(source, topic.name()))
         .build();
   }
 
-  private static SourceInfo info(LogSource source, boolean ready, CallScope scope) {
+  private static SourceInfo sourceInfo(LogSource source, boolean ready, CallScope scope) {
     return SourceInfo.newBuilder()
         .setName(source.name())
         .setKind(kind(source.kind()))
@@ -183,7 +189,7 @@ public final class TopicHandlers {
         .setEventTime(source.eventTime().map(setting -> setting.spec().toString()).orElse(""))
         .setHasSchemaRegistry(scope.decoder(source).isPresent())
         .setIndexesOnDemand(source.onDemandIndex().isPresent())
-        .addAllDownloads(downloads(source))
+        .addAllDownloads(downloadVolumes(source))
         .addAllWarnings(source.warnings())
         .addAllWarnings(scope.groupWarnings(source))
         .build();
@@ -197,12 +203,14 @@ public final class TopicHandlers {
     };
   }
 
-  private static Optional<TopicId> topicId(String text) {
+  private static Optional<TopicId> parseTopicId(String text) {
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(TopicId.parse(text));
     } catch (IllegalArgumentException e) {
       throw BadRequests.invalid(
-          FieldPath.of("topic_id"), text, BadRequests.shown(String.valueOf(e.getMessage())));
+          FieldPath.of("topic_id"),
+          text,
+          BadRequests.truncateForDisplay(String.valueOf(e.getMessage())));
     }
   }
 }

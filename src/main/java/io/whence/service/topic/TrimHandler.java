@@ -23,7 +23,7 @@ public final class TrimHandler {
   private TrimHandler() {}
 
   public static TrimLogResponse trim(TrimLogRequest request, CallScope scope) {
-    check(request, scope.limits());
+    validate(request, scope.limits());
     SourceWriter writer = scope.writer(request.getSource());
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
     TrimLogResponse.Builder response = TrimLogResponse.newBuilder();
@@ -38,13 +38,13 @@ public final class TrimHandler {
     return response.build();
   }
 
-  private static void check(TrimLogRequest request, CallLimits limits) {
-    QueryChecks.requireSome(request.getEntriesList(), "entries");
+  private static void validate(TrimLogRequest request, CallLimits limits) {
+    QueryChecks.requireNonEmpty(request.getEntriesList(), "entries");
     PartitionBudget budget = new PartitionBudget(limits.partitions(), "entries");
     for (int i = 0; i < request.getEntriesCount(); i++) {
       TrimEntry entry = request.getEntries(i);
       FieldPath field = FieldPath.of("entries", i);
-      budget.take(1, field);
+      budget.add(1, field);
       QueryChecks.requireTopic(entry.getTopic(), field);
       QueryChecks.requirePartition(entry.getPartition(), field.child("partition"));
       if (!entry.hasBeforeOffset()) {

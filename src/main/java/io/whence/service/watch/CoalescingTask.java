@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs a task serially on an executor. All requests that arrive while the task is running are combined into one additional run, so no request is lost. Thread-safe.
+ * Runs a task serially on an executor. All requests that arrive while the task is running are
+ * combined into one additional run, so no request is lost. Thread-safe.
  */
 final class CoalescingTask implements Runnable {
   private final Executor executor;

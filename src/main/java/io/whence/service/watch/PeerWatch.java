@@ -23,7 +23,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a WatchTimestamp call that is forwarded to a peer (another Whence node). Thread-safe. */
+/**
+ * The part of a WatchTimestamp call that is forwarded to a peer (another Whence node). Thread-safe.
+ */
 final class PeerWatch {
   /** A partition's result, as reported by a peer. */
   record Event(PeerWatch origin, WatchTarget target, TimestampAnswer answer) {}
@@ -47,7 +49,9 @@ final class PeerWatch {
             .setAllowUnusualTime(true);
     Set<TopicRef> topics = new HashSet<>();
     for (List<WatchTarget> queryTargets :
-        forwardedTargets.stream().collect(Collectors.groupingBy(WatchTarget::queryIndex)).values()) {
+        forwardedTargets.stream()
+            .collect(Collectors.groupingBy(WatchTarget::queryIndex))
+            .values()) {
       WatchTarget first = queryTargets.get(0);
       topics.add(PeerProtos.topic(first.topic().orElseThrow()));
       Map<Integer, List<WatchTarget>> byPartition =
@@ -59,7 +63,7 @@ final class PeerWatch {
       request
           .addQueriesBuilder()
           .setTopic(first.partition().topic())
-          .setTime(PeerProtos.time(first.target().timestampMs()))
+          .setTime(PeerProtos.time(first.lookup().timestampMs()))
           .addAllPartitions(byPartition.keySet());
     }
     stream =

@@ -27,9 +27,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WatchTimestamp call (a <i>watch</i>), which streams an event for each watched partition once the partition has a record at or after the requested timestamp. Log listeners and other callbacks only queue partitions for checking and schedule a task on a worker thread. That task runs the lookups and emits the events.
+ * One WatchTimestamp call (a <i>watch</i>), which streams an event for each watched partition once
+ * the partition has a record at or after the requested timestamp. Log listeners and other callbacks
+ * only queue partitions for checking and schedule a task on a worker thread. That task runs the
+ * lookups and emits the events.
  *
- * <p>A watch that has ended reads no more logs and releases its resources immediately. If the client cancelled the watch, the resources are released on a worker thread, to keep that work off the event loop. Thread-safe.
+ * <p>A watch that has ended reads no more logs and releases its resources immediately. If the
+ * client cancelled the watch, the resources are released on a worker thread, to keep that work off
+ * the event loop. Thread-safe.
  */
 final class TimestampWatch implements WatchRouter.Owner {
   /** The number of partitions to check before yielding the worker to other calls. */
@@ -42,8 +47,8 @@ final class TimestampWatch implements WatchRouter.Owner {
   private final Watches watches;
   private final CallScope scope;
   private final CoalescingTask task;
-  private final Queue<WatchTarget> marked = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger heldPartitions = new AtomicInteger();
+  private final Queue<WatchTarget> pendingChecks = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger reservedPartitionCount = new AtomicInteger();
   private final AtomicBoolean ended = new AtomicBoolean();
   private final AtomicBoolean healthCheckDue = new AtomicBoolean();
   private final AtomicBoolean released = new AtomicBoolean();
@@ -79,12 +84,12 @@ final class TimestampWatch implements WatchRouter.Owner {
    * Schedules a run, because the subscriber requested more events or the router has pending work.
    */
   @Override
-  public void ready() {
+  public void scheduleRun() {
     task.schedule();
   }
 
   /** Ends the watch because the client cancelled it or its deadline passed. */
-  void cancelled() {
+  void onCancelled() {
     if (ended.compareAndSet(false, true)) {
       scope.listener().onAbandoned(scope.rpc());
       if (plan == null) {
@@ -118,7 +123,7 @@ final class TimestampWatch implements WatchRouter.Owner {
         watchPlan.targets().forEach(WatchTarget::close);
       }
       router().ifPresent(WatchRouter::close);
-      watches.releasePartitions(heldPartitions.getAndSet(0), connection());
+      watches.releasePartitions(reservedPartitionCount.getAndSet(0), connection());
       watches.remove(this, connection());
     }
   }
@@ -141,14 +146,14 @@ final class TimestampWatch implements WatchRouter.Owner {
       scope.cancellation().check();
       WatchPlan watchPlan = Objects.requireNonNullElseGet(plan, this::plan);
       router().ifPresent(WatchRouter::run);
-      checkMarked(watchPlan);
-      if (marked.isEmpty() && healthCheckDue.getAndSet(false)) {
+      runPendingChecks(watchPlan);
+      if (pendingChecks.isEmpty() && healthCheckDue.getAndSet(false)) {
         failOutOfSyncTargets(watchPlan);
       }
       if (events.send()) {
         end();
       }
-      return !ended.get() && !marked.isEmpty();
+      return !ended.get() && !pendingChecks.isEmpty();
     } catch (RuntimeException e) {
       fail(e);
     } catch (Error e) {
@@ -162,14 +167,14 @@ final class TimestampWatch implements WatchRouter.Owner {
     WatchPlan created = WatchPlan.of(request, scope);
     int count = created.targets().size();
     watches.reservePartitions(count, scope);
-    heldPartitions.set(count);
+    reservedPartitionCount.set(count);
     plan = created;
     if (ended.get()) {
-      watches.releasePartitions(heldPartitions.getAndSet(0), connection());
+      watches.releasePartitions(reservedPartitionCount.getAndSet(0), connection());
     }
     events.begin(created);
     if (scope.peers().cluster(created.source()).isEmpty()) {
-      created.targets().forEach(this::mark);
+      created.targets().forEach(this::scheduleCheck);
     } else {
       WatchRouter watchRouter = new WatchRouter(request, created, scope.peers(), this);
       router = watchRouter;
@@ -183,16 +188,16 @@ final class TimestampWatch implements WatchRouter.Owner {
 
   /** Schedules a check of a partition. Threads that append records also call this method. */
   @Override
-  public void mark(WatchTarget target) {
-    if (target.mark()) {
-      marked.add(target);
+  public void scheduleCheck(WatchTarget target) {
+    if (target.markCheckPending()) {
+      pendingChecks.add(target);
       task.schedule();
     }
   }
 
-  private void checkMarked(WatchPlan watchPlan) {
+  private void runPendingChecks(WatchPlan watchPlan) {
     for (int i = 0; i < CHECKS_PER_RUN && !ended.get(); i++) {
-      WatchTarget target = marked.poll();
+      WatchTarget target = pendingChecks.poll();
       if (target == null) {
         return;
       }
@@ -211,10 +216,12 @@ final class TimestampWatch implements WatchRouter.Owner {
             partition,
             () ->
                 target.check(
-                    watchPlan.source(), () -> mark(target), log -> answer(target, log, watchPlan)),
+                    watchPlan.source(),
+                    () -> scheduleCheck(target),
+                    log -> findResult(target, log, watchPlan)),
             error -> Optional.of(TimestampProtos.failed(partition, error)));
     answer
-        .filter(result -> !isRetried(target, result))
+        .filter(result -> !retryOnAnotherReplica(target, result))
         .ifPresent(result -> complete(target, result));
   }
 
@@ -234,7 +241,7 @@ final class TimestampWatch implements WatchRouter.Owner {
     }
   }
 
-  private boolean isRetried(WatchTarget target, TimestampAnswer answer) {
+  private boolean retryOnAnotherReplica(WatchTarget target, TimestampAnswer answer) {
     WatchRouter watchRouter = router;
     return watchRouter != null && answer.hasError() && watchRouter.retry(target, answer.getError());
   }
@@ -247,12 +254,13 @@ final class TimestampWatch implements WatchRouter.Owner {
     scope.listener().onResults(scope.rpc(), "at_or_after", found ? "found" : "failed", 1);
   }
 
-  private Optional<TimestampAnswer> answer(WatchTarget target, LogSnapshot log, WatchPlan watchPlan) {
+  private Optional<TimestampAnswer> findResult(
+      WatchTarget target, LogSnapshot log, WatchPlan watchPlan) {
     boolean resolvedInMemory =
         watches
             .resolver()
             .resolveFromMemory(
-                log, target.target().position(), watchPlan.isolation(), inMemoryResult);
+                log, target.lookup().position(), watchPlan.isolation(), inMemoryResult);
     if (resolvedInMemory && inMemoryResult.outcome() != Outcome.FOUND) {
       return Optional.empty();
     }
@@ -262,7 +270,7 @@ final class TimestampWatch implements WatchRouter.Owner {
             : watches
                 .resolver()
                 .resolveFromLog(
-                    log, target.target().position(), watchPlan.isolation(), scope.cancellation());
+                    log, target.lookup().position(), watchPlan.isolation(), scope.cancellation());
     TimestampProtos converter =
         new TimestampProtos(
             watches.clock().millis(), watchPlan.source().stalenessMs(target.partition()));
@@ -270,7 +278,7 @@ final class TimestampWatch implements WatchRouter.Owner {
       return Optional.empty();
     }
     TimestampAnswer.Builder answer =
-        converter.answer(target.partition().partition(), target.target(), resolution).toBuilder();
+        converter.answer(target.partition().partition(), target.lookup(), resolution).toBuilder();
     PartitionLogs logs = watchPlan.source().logs(target.partition().topic()).asOfNow();
     Protos.setAge(
         logs.compactionCheckAgeMs(target.partition().partition()), answer::setCompactionCheckAgeMs);
@@ -288,16 +296,16 @@ final class TimestampWatch implements WatchRouter.Owner {
     if (watchPlan != null && watchPlan.progressNanos() > 0) {
       tickProgress(nowNanos, watchPlan.progressNanos());
     }
-    long sent = events.sentUntilBlocked();
+    long sent = events.sentCountIfBlocked();
     if (sent == WatchEvents.NOT_BLOCKED || sent != sentCountWhenBlocked) {
       sentCountWhenBlocked = sent;
       blockedSinceNanos = nowNanos;
-    } else if (nowNanos - blockedSinceNanos >= watches.limits().stall().toNanos()) {
+    } else if (nowNanos - blockedSinceNanos >= watches.limits().stallTimeout().toNanos()) {
       fail(
           WhenceException.of(
               ErrorReason.OVERLOADED,
               "events were not read for "
-                  + watches.limits().stall().toSeconds()
+                  + watches.limits().stallTimeout().toSeconds()
                   + " s; restart the watch and keep reading its events"));
     }
   }

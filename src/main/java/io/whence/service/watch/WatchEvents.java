@@ -2,7 +2,7 @@ package io.whence.service.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.smallrye.mutiny.subscription.MultiEmitter;
-import io.whence.service.request.ClockFields;
+import io.whence.service.request.EventTimeFields;
 import io.whence.v1.Outcome;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchDone;
@@ -17,11 +17,12 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending events of a WatchTimestamp call. This class stores the latest state instead of a queue of events, so it buffers at most one result per partition even if the client is slow. Events are emitted only when the subscriber
- * has requested them. Thread-safe.
+ * The pending events of a WatchTimestamp call. This class stores the latest state instead of a
+ * queue of events, so it buffers at most one result per partition even if the client is slow.
+ * Events are emitted only when the subscriber has requested them. Thread-safe.
  */
 final class WatchEvents {
-  /** Returned by {@link #sentUntilBlocked} when no event is waiting for subscriber demand. */
+  /** Returned by {@link #sentCountIfBlocked} when no event is waiting for subscriber demand. */
   static final long NOT_BLOCKED = -1;
 
   private final Object lock = new Object();
@@ -29,7 +30,7 @@ final class WatchEvents {
   private final InstantSource clock;
 
   @GuardedBy("lock")
-  private @Nullable WatchStarted started;
+  private @Nullable WatchStarted pendingStartedEvent;
 
   @GuardedBy("lock")
   private List<WatchTarget> targets = List.of();
@@ -38,13 +39,13 @@ final class WatchEvents {
   private @Nullable TimestampAnswer[] answers = {};
 
   @GuardedBy("lock")
-  private final BitSet unsent = new BitSet();
+  private final BitSet unsentResults = new BitSet();
 
   @GuardedBy("lock")
-  private IntSupplier unwatched = () -> 0;
+  private IntSupplier unwatchedCount = () -> 0;
 
   @GuardedBy("lock")
-  private boolean isBegun;
+  private boolean initialized;
 
   @GuardedBy("lock")
   private boolean progressDue;
@@ -56,13 +57,13 @@ final class WatchEvents {
   private boolean isClosed;
 
   @GuardedBy("lock")
-  private int reached;
+  private int reachedCount;
 
   @GuardedBy("lock")
-  private int failed;
+  private int failedCount;
 
   @GuardedBy("lock")
-  private long sent;
+  private long sentCount;
 
   WatchEvents(MultiEmitter<? super WatchTimestampResponse> emitter, InstantSource clock) {
     this.emitter = emitter;
@@ -72,16 +73,16 @@ final class WatchEvents {
   /** Prepares the initial WatchStarted event. */
   void begin(WatchPlan plan) {
     synchronized (lock) {
-      isBegun = true;
-      unwatched = plan::unwatchedCount;
+      initialized = true;
+      unwatchedCount = plan::addedPartitionCount;
       targets = plan.targets();
       answers = new TimestampAnswer[targets.size()];
-      started =
+      pendingStartedEvent =
           WatchStarted.newBuilder()
               .setSource(plan.source().name())
               .addAllTargetTimestampMs(plan.timesMs())
               .putAllEventTimes(
-                  ClockFields.of(
+                  EventTimeFields.of(
                       plan.source(), targets.stream().map(target -> target.partition().topic())))
               .setPartitionCount(targets.size())
               .build();
@@ -91,12 +92,12 @@ final class WatchEvents {
   /** Stores a partition's result. Each partition has only one result. */
   void add(WatchTarget target, TimestampAnswer answer) {
     synchronized (lock) {
-      answers[target.number()] = answer;
-      unsent.set(target.number());
+      answers[target.targetIndex()] = answer;
+      unsentResults.set(target.targetIndex());
       if (answer.getOutcome() == Outcome.OUTCOME_FOUND) {
-        reached++;
+        reachedCount++;
       } else {
-        failed++;
+        failedCount++;
       }
     }
   }
@@ -113,7 +114,7 @@ final class WatchEvents {
     synchronized (lock) {
       while (!isClosed && hasNext() && emitter.requested() > 0) {
         emitter.emit(next());
-        sent++;
+        sentCount++;
         if (isDone) {
           isClosed = true;
           emitter.complete();
@@ -125,25 +126,25 @@ final class WatchEvents {
 
   @GuardedBy("lock")
   private boolean hasNext() {
-    if (started != null || !unsent.isEmpty()) {
+    if (pendingStartedEvent != null || !unsentResults.isEmpty()) {
       return true;
     }
-    return isBegun && (progressDue || waitingCount() == 0);
+    return initialized && (progressDue || waitingCount() == 0);
   }
 
   @GuardedBy("lock")
   private int waitingCount() {
-    return targets.size() - reached - failed;
+    return targets.size() - reachedCount - failedCount;
   }
 
   @GuardedBy("lock")
   private WatchTimestampResponse next() {
-    WatchStarted first = started;
+    WatchStarted first = pendingStartedEvent;
     if (first != null) {
-      started = null;
+      pendingStartedEvent = null;
       return event().setStarted(first).build();
     }
-    int targetIndex = unsent.nextSetBit(0);
+    int targetIndex = unsentResults.nextSetBit(0);
     if (targetIndex >= 0) {
       return event().setPartition(partition(targetIndex)).build();
     }
@@ -157,7 +158,7 @@ final class WatchEvents {
 
   @GuardedBy("lock")
   private WatchedPartition partition(int targetIndex) {
-    unsent.clear(targetIndex);
+    unsentResults.clear(targetIndex);
     WatchedPartition.Builder partition =
         WatchedPartition.newBuilder()
             .setQueryIndex(targets.get(targetIndex).queryIndex())
@@ -177,8 +178,8 @@ final class WatchEvents {
   @GuardedBy("lock")
   private WatchProgress progress() {
     return WatchProgress.newBuilder()
-        .setReachedCount(reached)
-        .setFailedCount(failed)
+        .setReachedCount(reachedCount)
+        .setFailedCount(failedCount)
         .setWaitingCount(waitingCount())
         .build();
   }
@@ -186,9 +187,9 @@ final class WatchEvents {
   @GuardedBy("lock")
   private WatchDone done() {
     return WatchDone.newBuilder()
-        .setReachedCount(reached)
-        .setFailedCount(failed)
-        .setUnwatchedCount(unwatched.getAsInt())
+        .setReachedCount(reachedCount)
+        .setFailedCount(failedCount)
+        .setUnwatchedCount(unwatchedCount.getAsInt())
         .build();
   }
 
@@ -206,9 +207,9 @@ final class WatchEvents {
    * Returns the number of events sent so far if pending events are blocked by a lack of subscriber
    * demand, and {@link #NOT_BLOCKED} otherwise.
    */
-  long sentUntilBlocked() {
+  long sentCountIfBlocked() {
     synchronized (lock) {
-      return !isClosed && hasNext() && emitter.requested() == 0 ? sent : NOT_BLOCKED;
+      return !isClosed && hasNext() && emitter.requested() == 0 ? sentCount : NOT_BLOCKED;
     }
   }
 }

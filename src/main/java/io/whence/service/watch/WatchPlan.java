@@ -36,7 +36,8 @@ import java.util.concurrent.TimeUnit;
  *
  * @param timesMs each query's timestamp, in epoch milliseconds
  * @param targets the watched partitions, in query order
- * @param wholeTopics the topics for which all partitions are watched, because the query lists no partitions
+ * @param fullyWatchedTopics the topics for which all partitions are watched, because the query
+ *     lists no partitions
  * @param progressNanos the interval between progress events, or 0 to disable them
  */
 record WatchPlan(
@@ -44,7 +45,7 @@ record WatchPlan(
     IsolationLevel isolation,
     List<Long> timesMs,
     List<WatchTarget> targets,
-    List<TopicInfo> wholeTopics,
+    List<TopicInfo> fullyWatchedTopics,
     long progressNanos) {
   private static final long MAX_PROGRESS_SECONDS = TimeUnit.DAYS.toSeconds(365);
 
@@ -57,7 +58,7 @@ record WatchPlan(
    * Validates a request and selects its partitions. Throws if the request as a whole is invalid.
    */
   static WatchPlan of(WatchTimestampRequest request, CallScope scope) {
-    QueryChecks.requireSome(request.getQueriesList(), "queries");
+    QueryChecks.requireNonEmpty(request.getQueriesList(), "queries");
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     long progressNanos = progressNanos(request);
@@ -83,7 +84,8 @@ record WatchPlan(
   }
 
   /**
-   * Refreshes the topics' cached metadata from the brokers if it is outdated. This blocks the worker thread only for a topic that has not been queried recently.
+   * Refreshes the topics' cached metadata from the brokers if it is outdated. This blocks the
+   * worker thread only for a topic that has not been queried recently.
    */
   private static void checkTopics(
       WatchTimestampRequest request, LogSource source, CallScope scope) {
@@ -98,15 +100,17 @@ record WatchPlan(
   }
 
   /**
-   * Returns the number of partitions that were added to {@link #wholeTopics} after the watch
+   * Returns the number of partitions that were added to {@link #fullyWatchedTopics} after the watch
    * started.
    */
-  int unwatchedCount() {
+  int addedPartitionCount() {
     int added = 0;
-    for (TopicInfo topicAtStart : wholeTopics) {
+    for (TopicInfo topicAtStart : fullyWatchedTopics) {
       try {
         added +=
-            Math.max(0, source.topic(topicAtStart.name()).partitionCount() - topicAtStart.partitionCount());
+            Math.max(
+                0,
+                source.topic(topicAtStart.name()).partitionCount() - topicAtStart.partitionCount());
       } catch (WhenceException e) {
         // The topic was deleted. Each of its watched partitions reports that error.
       }
@@ -152,17 +156,17 @@ record WatchPlan(
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < queries.size(); i++) {
       WatchQuery query = queries.get(i);
-      budget.take(
-          reads.topic(query.getTopic()).cost(query.getPartitionsCount()),
+      budget.add(
+          reads.topic(query.getTopic()).queriedPartitionCount(query.getPartitionsCount()),
           FieldPath.of("queries", i));
     }
-    scope.listener().onPartitions(scope.rpc(), budget.taken());
+    scope.listener().onPartitions(scope.rpc(), budget.total());
   }
 
   private static void addTargets(
       WatchQuery query, int index, long timeMs, PartitionReads reads, List<WatchTarget> targets) {
     TopicReads topicReads = reads.topic(query.getTopic());
-    topicReads.check(
+    topicReads.validateQuery(
         query.getPartitionsCount(),
         query.hasExpectPartitionCount(),
         query.getExpectPartitionCount());

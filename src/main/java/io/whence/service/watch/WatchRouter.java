@@ -31,8 +31,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns each partition of a WatchTimestamp call (a watch) to a Whence node that has a replica of the partition. In a routing round, which runs once a second, the router reassigns the partitions whose node has failed or no longer has the replica. Reassignment cannot change the result, because every replica has the same first record at or after the watched timestamp. Only {@link #tick} and
- * {@link #close} may be called outside the watch's {@link CoalescingTask}.
+ * Assigns each partition of a WatchTimestamp call (a watch) to a Whence node that has a replica of
+ * the partition. In a routing round, which runs once a second, the router reassigns the partitions
+ * whose node has failed or no longer has the replica. Reassignment cannot change the result,
+ * because every replica has the same first record at or after the watched timestamp. Only {@link
+ * #tick} and {@link #close} may be called outside the watch's {@link CoalescingTask}.
  */
 final class WatchRouter {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -44,17 +47,17 @@ final class WatchRouter {
   private static final int MAX_FAILURES = 5;
 
   /** A partition's failure count is reset after this many rounds without a reassignment. */
-  private static final int STABLE_ROUNDS = 30;
+  private static final int ROUNDS_UNTIL_FAILURE_RESET = 30;
 
   /** The callbacks of the watch whose partitions are routed. */
   interface Owner {
     /** Schedules a check of the local replica. */
-    void mark(WatchTarget target);
+    void scheduleCheck(WatchTarget target);
 
     void complete(WatchTarget target, TimestampAnswer answer);
 
     /** Schedules {@link WatchRouter#run}. */
-    void ready();
+    void scheduleRun();
   }
 
   /** The node that currently watches a partition, and the retry state of that partition. */
@@ -74,7 +77,7 @@ final class WatchRouter {
   private final Map<WatchTarget, Route> routes = new LinkedHashMap<>();
   private final Queue<PeerWatch.Event> events = new ConcurrentLinkedQueue<>();
   private final Set<PeerWatch> streams = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean due = new AtomicBoolean(true);
+  private final AtomicBoolean roundDue = new AtomicBoolean(true);
   private volatile boolean closed;
 
   // Confined to the timer thread.
@@ -89,14 +92,17 @@ final class WatchRouter {
     plan.targets().forEach(target -> routes.put(target, new Route()));
   }
 
-  /** Requests that every node with a replica index the watched topics, so that any of these nodes can take over the watch. */
+  /**
+   * Requests that every node with a replica index the watched topics, so that any of these nodes
+   * can take over the watch.
+   */
   void requestIndexes() {
     routes.keySet().stream()
         .filter(target -> target.topic().isPresent())
         .collect(
             Collectors.toMap(
                 target -> target.partition().topic(),
-                target -> target.target().timestampMs(),
+                target -> target.lookup().timestampMs(),
                 Math::min))
         .forEach((topic, fromMs) -> peers.requestIndex(source, topic, fromMs));
   }
@@ -104,8 +110,8 @@ final class WatchRouter {
   void tick(long nowNanos) {
     if (lastRoundNanos.isEmpty() || nowNanos - lastRoundNanos.getAsLong() >= INTERVAL_NANOS) {
       lastRoundNanos = OptionalLong.of(nowNanos);
-      due.set(true);
-      owner.ready();
+      roundDue.set(true);
+      owner.scheduleRun();
     }
   }
 
@@ -114,7 +120,7 @@ final class WatchRouter {
     for (PeerWatch.Event event = events.poll(); event != null; event = events.poll()) {
       deliver(event);
     }
-    if (due.getAndSet(false)) {
+    if (roundDue.getAndSet(false)) {
       reroute();
     }
   }
@@ -138,7 +144,7 @@ final class WatchRouter {
    */
   boolean retry(WatchTarget target, PartitionError error) {
     Route route = routes.get(target);
-    if (route == null || currentId(target).isEmpty()) {
+    if (route == null || currentTopicId(target).isEmpty()) {
       return false;
     }
     detach(target, route);
@@ -158,13 +164,16 @@ final class WatchRouter {
     Map<Peer, List<WatchTarget>> targetsToForward = new HashMap<>();
     routes.forEach(
         (target, route) -> {
-          Optional<TopicId> id = currentId(target);
+          Optional<TopicId> id = currentTopicId(target);
           if (id.isEmpty()) {
             // The partition no longer exists. Checking it locally produces the matching error.
-            owner.mark(target);
+            owner.scheduleCheck(target);
           } else {
-            update(
-                target, route, cluster.replicas(id.get(), target.partition().partition()), targetsToForward);
+            updateRoute(
+                target,
+                route,
+                cluster.replicas(id.get(), target.partition().partition()),
+                targetsToForward);
           }
         });
     targetsToForward.forEach(this::forward);
@@ -177,14 +186,17 @@ final class WatchRouter {
     }
   }
 
-  private void update(
-      WatchTarget target, Route route, List<Member> replicas, Map<Peer, List<WatchTarget>> targetsToForward) {
+  private void updateRoute(
+      WatchTarget target,
+      Route route,
+      List<Member> replicas,
+      Map<Peer, List<WatchTarget>> targetsToForward) {
     boolean healthy = target.hasHealthyReplica(source);
     PeerWatch remote = route.remote;
     if (remote == null
         ? route.local && healthy
         : !remote.hasEnded() && replicas.contains(remote.member())) {
-      if (++route.stableRounds == STABLE_ROUNDS) {
+      if (++route.stableRounds == ROUNDS_UNTIL_FAILURE_RESET) {
         route.failures = 0;
       }
       return;
@@ -192,7 +204,7 @@ final class WatchRouter {
     route.attempts += remote == null ? 0 : 1;
     detach(target, route);
     List<Peer> remoteCandidates =
-        peers.others(source, replicas).stream().filter(Peer::isAvailable).toList();
+        peers.remotePeers(source, replicas).stream().filter(Peer::isAvailable).toList();
     int localCandidates =
         healthy || (remoteCandidates.isEmpty() && replicas.contains(cluster.self())) ? 1 : 0;
     if (localCandidates + remoteCandidates.size() == 0) {
@@ -201,7 +213,7 @@ final class WatchRouter {
     int choice = Math.floorMod(route.attempts, localCandidates + remoteCandidates.size());
     if (choice < localCandidates) {
       route.local = true;
-      owner.mark(target);
+      owner.scheduleCheck(target);
     } else {
       targetsToForward
           .computeIfAbsent(
@@ -225,7 +237,7 @@ final class WatchRouter {
             request,
             event -> {
               events.add(event);
-              owner.ready();
+              owner.scheduleRun();
             });
     streams.add(stream);
     targets.forEach(target -> Objects.requireNonNull(routes.get(target)).remote = stream);
@@ -235,14 +247,16 @@ final class WatchRouter {
    * Returns the topic ID, or empty if the partition does not exist or the topic was recreated after
    * the watch started.
    */
-  private Optional<TopicId> currentId(WatchTarget target) {
+  private Optional<TopicId> currentTopicId(WatchTarget target) {
     try {
       TopicInfo currentTopic = source.topic(target.partition().topic());
       return target
           .topic()
           .flatMap(TopicInfo::topicId)
           .filter(
-              id -> id.equals(currentTopic.id()) && target.partition().partition() < currentTopic.partitionCount());
+              id ->
+                  id.equals(currentTopic.id())
+                      && target.partition().partition() < currentTopic.partitionCount());
     } catch (WhenceException e) {
       return Optional.empty();
     }

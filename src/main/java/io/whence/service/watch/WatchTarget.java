@@ -6,8 +6,8 @@ import io.whence.log.UnreplicatedPrefix;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.service.request.SameTopic;
 import io.whence.service.request.Target;
+import io.whence.service.request.TopicIdCheck;
 import io.whence.source.LogSource;
 import io.whence.source.TopicInfo;
 import java.util.Optional;
@@ -16,21 +16,26 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of a WatchTimestamp call (a watch), which waits for the first record at or after a timestamp. A <i>check</i> searches the partition for that record. The first check registers a log listener, and {@link #close} removes the listener. Thread-safe, but calls to {@link #check} must not overlap.
+ * One partition of a WatchTimestamp call (a watch), which waits for the first record at or after a
+ * timestamp. A <i>check</i> searches the partition for that record. The first check registers a log
+ * listener, and {@link #close} removes the listener. Thread-safe, but calls to {@link #check} must
+ * not overlap.
  */
 final class WatchTarget {
   private static final LogWatch CLOSED = () -> {};
 
-  private final int number;
+  private final int targetIndex;
   private final int queryIndex;
   private final TopicPartition partition;
-  private final Target target;
+  private final Target lookup;
   private final Optional<TopicInfo> topic;
   private final AtomicBoolean checkPending = new AtomicBoolean();
   private final AtomicReference<@Nullable LogWatch> watch = new AtomicReference<>();
 
   /**
-   * Creates a target. {@code targetIndex} is its index in the watch's list of targets. {@code topic} is the topic's metadata when the watch started, or empty if the topic did not exist. The metadata is used to detect that the topic was recreated.
+   * Creates a target. {@code targetIndex} is its index in the watch's list of targets. {@code
+   * topic} is the topic's metadata when the watch started, or empty if the topic did not exist. The
+   * metadata is used to detect that the topic was recreated.
    */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   WatchTarget(
@@ -39,15 +44,15 @@ final class WatchTarget {
       TopicPartition partition,
       Target lookup,
       Optional<TopicInfo> topic) {
-    this.number = targetIndex;
+    this.targetIndex = targetIndex;
     this.queryIndex = queryIndex;
     this.partition = partition;
-    this.target = lookup;
+    this.lookup = lookup;
     this.topic = topic;
   }
 
-  int number() {
-    return number;
+  int targetIndex() {
+    return targetIndex;
   }
 
   int queryIndex() {
@@ -58,8 +63,8 @@ final class WatchTarget {
     return partition;
   }
 
-  Target target() {
-    return target;
+  Target lookup() {
+    return lookup;
   }
 
   Optional<TopicInfo> topic() {
@@ -67,7 +72,7 @@ final class WatchTarget {
   }
 
   /** Records that a check is pending. Returns false if a check was already pending. */
-  boolean mark() {
+  boolean markCheckPending() {
     return checkPending.compareAndSet(false, true);
   }
 
@@ -78,13 +83,14 @@ final class WatchTarget {
    * @return the result, or empty if there is no result yet
    * @throws WhenceException if there will never be a result
    */
-  <A> Optional<A> check(LogSource source, Runnable onRecords, Find<A> search) {
+  <A> Optional<A> check(LogSource source, Runnable onRecords, SnapshotSearch<A> search) {
     // Clear the flag first, so that any later append triggers another check.
     checkPending.set(false);
     Optional<WhenceException> failure = watch(source, onRecords);
     Optional<LogSnapshot> log = snapshot(source);
-    SameTopic.require(source, partition.topic(), topic.flatMap(TopicInfo::topicId));
-    Optional<A> found = log.filter(snapshot -> isSearchable(source, snapshot)).flatMap(search::in);
+    TopicIdCheck.require(source, partition.topic(), topic.flatMap(TopicInfo::topicId));
+    Optional<A> found =
+        log.filter(snapshot -> isSearchable(source, snapshot)).flatMap(search::search);
     if (found.isEmpty() && failure.isPresent()) {
       throw failure.get();
     }
@@ -101,7 +107,7 @@ final class WatchTarget {
     } catch (WhenceException e) {
       boolean willBeIndexed =
           e.reason() == ErrorReason.NOT_FOLLOWED
-              && source.indexesOnDemand(target.timestampMs())
+              && source.indexesOnDemand(lookup.timestampMs())
               && !source.isBackfillBlocked(partition);
       if (willBeIndexed || (source.isFollower() && e.reason().isRetriable())) {
         return Optional.empty();
@@ -111,27 +117,31 @@ final class WatchTarget {
   }
 
   /**
-   * Returns whether the snapshot can be searched now. If the start of the log is not replicated yet, the search is postponed until those older records have been backfilled (downloaded) or an upper bound on their timestamps is known. The log listener is
-   * notified in both cases.
+   * Returns whether the snapshot can be searched now. If the start of the log is not replicated
+   * yet, the search is postponed until those older records have been backfilled (downloaded) or an
+   * upper bound on their timestamps is known. The log listener is notified in both cases.
    */
   private boolean isSearchable(LogSource source, LogSnapshot log) {
     UnreplicatedPrefix prefix = log.unreplicatedPrefix();
     if (prefix == null || source.isBackfillBlocked(partition)) {
       return true; // The search fails if it needs unreplicated records.
     }
-    if (source.indexesOnDemand(target.timestampMs())) {
-      return !prefix.mayContainAtOrAfter(target.timestampMs());
+    if (source.indexesOnDemand(lookup.timestampMs())) {
+      return !prefix.mayContainAtOrAfter(lookup.timestampMs());
     }
     return prefix.timestampBoundMs() < Long.MAX_VALUE;
   }
 
-  /** Registers the log listener unless it is already registered. Returns the error if the registration fails. */
+  /**
+   * Registers the log listener unless it is already registered. Returns the error if the
+   * registration fails.
+   */
   private Optional<WhenceException> watch(LogSource source, Runnable onRecords) {
     if (watch.get() != null) {
       return Optional.empty();
     }
     try {
-      LogWatch registration = source.watch(partition, target.timestampMs(), onRecords);
+      LogWatch registration = source.watch(partition, lookup.timestampMs(), onRecords);
       if (!watch.compareAndSet(null, registration)) {
         registration.close(); // This target was closed concurrently.
       }
@@ -171,7 +181,7 @@ final class WatchTarget {
 
   /** Searches a snapshot for a result. */
   @FunctionalInterface
-  interface Find<A> {
-    Optional<A> in(LogSnapshot log);
+  interface SnapshotSearch<A> {
+    Optional<A> search(LogSnapshot log);
   }
 }

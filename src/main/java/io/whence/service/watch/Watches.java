@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Manages the open WatchTimestamp calls (watches): enforces their limits, runs their timers and closes them at shutdown. No state is
- * retained for a watch that has ended. Thread-safe.
+ * Manages the open WatchTimestamp calls (watches): enforces their limits, runs their timers and
+ * closes them at shutdown. No state is retained for a watch that has ended. Thread-safe.
  */
 public final class Watches {
 
@@ -39,7 +39,7 @@ public final class Watches {
 
   private final WatchLimits limits;
 
-  private final Set<TimestampWatch> open = ConcurrentHashMap.newKeySet();
+  private final Set<TimestampWatch> openWatches = ConcurrentHashMap.newKeySet();
   private final AtomicInteger partitions = new AtomicInteger();
   private volatile boolean draining;
 
@@ -51,7 +51,10 @@ public final class Watches {
     this.limits = limits;
   }
 
-  /** Returns a stream that starts a watch when it is subscribed to. Events are created only when the subscriber requests them, so the stream needs no buffer. */
+  /**
+   * Returns a stream that starts a watch when it is subscribed to. Events are created only when the
+   * subscriber requests them, so the stream needs no buffer.
+   */
   public Multi<WatchTimestampResponse> watch(WatchTimestampRequest request, CallScope scope) {
     return Multi.createFrom()
         .emitter(emitter -> begin(request, scope, emitter), BackPressureStrategy.ERROR);
@@ -80,21 +83,24 @@ public final class Watches {
       MultiEmitter<? super WatchTimestampResponse> emitter) {
     TimestampWatch watch =
         new TimestampWatch(request, new WatchEvents(emitter, clock), this, scope);
-    open.add(watch);
+    openWatches.add(watch);
     int connectionWatches = scope.caller().connection().watches().incrementAndGet();
-    emitter.onCancellation(watch::cancelled).onRequest(count -> watch.ready());
+    emitter.onCancellation(watch::onCancelled).onRequest(count -> watch.scheduleRun());
     if (draining) {
       watch.fail(draining());
     } else if (connectionWatches > limits.watchesPerConnection()) {
       scope.listener().onOverload(scope.rpc());
       watch.fail(connectionLimitError(limits.watchesPerConnection() + " watches"));
-    } else if (open.size() > limits.watches() || !watch.begin()) {
+    } else if (openWatches.size() > limits.maxWatches() || !watch.begin()) {
       scope.listener().onOverload(scope.rpc());
       watch.fail(Overload.error("server overloaded: too many watches", RETRY_NANOS));
     }
   }
 
-  /** Counts partitions against the per-connection and server-wide limits, or fails with {@code OVERLOADED} if a limit would be exceeded. */
+  /**
+   * Counts partitions against the per-connection and server-wide limits, or fails with {@code
+   * OVERLOADED} if a limit would be exceeded.
+   */
   void reservePartitions(int count, CallScope scope) {
     Connection connection = scope.caller().connection();
     if (connection.watchedPartitions().addAndGet(count) > limits.partitionsPerConnection()) {
@@ -102,7 +108,7 @@ public final class Watches {
       scope.listener().onOverload(scope.rpc());
       throw connectionLimitError(limits.partitionsPerConnection() + " watched partitions");
     }
-    if (partitions.addAndGet(count) > limits.partitions()) {
+    if (partitions.addAndGet(count) > limits.maxPartitions()) {
       partitions.addAndGet(-count);
       connection.watchedPartitions().addAndGet(-count);
       scope.listener().onOverload(scope.rpc());
@@ -120,7 +126,7 @@ public final class Watches {
   }
 
   void remove(TimestampWatch watch, Connection connection) {
-    if (open.remove(watch)) {
+    if (openWatches.remove(watch)) {
       connection.watches().decrementAndGet();
     }
   }
@@ -142,20 +148,21 @@ public final class Watches {
   }
 
   /**
-   * Schedules progress events and detects clients that have stopped reading. A single thread calls this method several times a second with the time of a monotonic clock.
+   * Schedules progress events and detects clients that have stopped reading. A single thread calls
+   * this method several times a second with the time of a monotonic clock.
    */
   public void tick(long nowNanos) {
-    open.forEach(watch -> watch.tick(nowNanos));
+    openWatches.forEach(watch -> watch.tick(nowNanos));
   }
 
   /** Closes all watches for shutdown, and rejects new ones. */
   public void drain() {
     draining = true;
-    open.forEach(watch -> watch.fail(draining()));
+    openWatches.forEach(watch -> watch.fail(draining()));
   }
 
   public int watchCount() {
-    return open.size();
+    return openWatches.size();
   }
 
   public int partitionCount() {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The settings of an archive, which is a broker's log directories opened read-only. Immutable.
  *
  * @param logDirectories one broker's {@code log.dirs}; at least one
- * @param salvage whether to serve the records that follow a corrupt part of a log, instead of treating the corruption as the log end, as a broker's log recovery would
+ * @param salvage whether to serve the records that follow a corrupt part of a log, instead of
+ *     treating the corruption as the log end, as a broker's log recovery would
  * @param topics selects the topics to serve; the pattern must match the whole topic name
  * @param cacheDirectory where indexes are cached across restarts, outside all log directories; null
  *     to disable the cache

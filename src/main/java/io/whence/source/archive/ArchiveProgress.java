@@ -3,7 +3,10 @@ package io.whence.source.archive;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 
-/** A listener for the progress of loading an archive (a broker's log directories, opened read-only). Implementations must be thread-safe. */
+/**
+ * A listener for the progress of loading an archive (a broker's log directories, opened read-only).
+ * Implementations must be thread-safe.
+ */
 public interface ArchiveProgress {
   ArchiveProgress NOOP = new ArchiveProgress() {};
 

@@ -65,13 +65,14 @@ public final class ArchiveSource implements LogSource, PreloadSource {
    * Loads all partitions in parallel. May be called only once.
    *
    * @param executor runs the tasks that read files
-   * @return a stage that completes when the source is ready; fails only if the executor fails to run the tasks
+   * @return a stage that completes when the source is ready; fails only if the executor fails to
+   *     run the tasks
    */
   public CompletionStage<Void> load(Executor executor, ArchiveProgress progress) {
     if (!loading.compareAndSet(false, true)) {
       throw new IllegalStateException("archive '" + name + "' is already loaded");
     }
-    ArchiveLoad load = new ArchiveLoad(name, directories, options, progress);
+    ArchiveLoader load = new ArchiveLoader(name, directories, options, progress);
     long startMs = clock.millis();
     progress.started(name, load.partitionCount());
     try {

@@ -37,7 +37,7 @@ record ArchivedPartition(
   static ArchivedPartition load(
       TopicPartition partition, Path directory, ArchiveLoadOptions options) {
     List<String> warnings = new ArrayList<>();
-    TopicId topicId = topicIdIn(directory, warnings);
+    TopicId topicId = readTopicId(directory, warnings);
     try {
       ArchivedLog.Loaded loaded = ArchivedLog.load(directory, options);
       warnings.addAll(loaded.warnings());
@@ -45,7 +45,7 @@ record ArchivedPartition(
     } catch (WhenceException e) {
       return failed(partition, topicId, e, warnings);
     } catch (IOException e) {
-      return failed(partition, topicId, unreadable(directory, e), warnings);
+      return failed(partition, topicId, storageError(directory, e), warnings);
     } catch (RuntimeException e) {
       // An unexpected error from a corrupt file must not affect the other partitions.
       String message = "could not load the log in " + directory + ": " + e;
@@ -68,7 +68,7 @@ record ArchivedPartition(
     return new ArchivedPartition(partition, topicId, null, failure, List.copyOf(warnings));
   }
 
-  private static WhenceException unreadable(Path directory, IOException e) {
+  private static WhenceException storageError(Path directory, IOException e) {
     return WhenceException.causedBy(
         e,
         ErrorReason.STORAGE_ERROR,
@@ -77,7 +77,7 @@ record ArchivedPartition(
         directory);
   }
 
-  private static @Nullable TopicId topicIdIn(Path directory, List<String> warnings) {
+  private static @Nullable TopicId readTopicId(Path directory, List<String> warnings) {
     try {
       Optional<TopicId> id =
           new PartitionMetadataFile(directory.resolve(PartitionMetadataFile.FILE_NAME)).read();
@@ -89,7 +89,7 @@ record ArchivedPartition(
   }
 
   /** Returns the log, or throws the failure. */
-  LogSnapshot orThrow() {
+  LogSnapshot logOrThrow() {
     if (log != null) {
       return log;
     }

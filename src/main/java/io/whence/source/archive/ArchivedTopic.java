@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 /** A topic of an archive, which is a broker's log directories opened read-only. Immutable. */
 final class ArchivedTopic implements PartitionLogs {
-  private static final int LISTED_PARTITIONS = 10;
+  private static final int MAX_PARTITIONS_IN_WARNING = 10;
 
   private final String source;
   private final TopicInfo info;
@@ -69,7 +69,7 @@ final class ArchivedTopic implements PartitionLogs {
       List<Integer> missingPartitions =
           IntStream.range(0, count)
               .filter(number -> !partitionsByNumber.containsKey(number))
-              .limit(LISTED_PARTITIONS)
+              .limit(MAX_PARTITIONS_IN_WARNING)
               .boxed()
               .toList();
       warnings.add(
@@ -112,7 +112,7 @@ final class ArchivedTopic implements PartitionLogs {
     if (index < 0) {
       throw unknownPartition(partition);
     }
-    return partitions[index].orThrow();
+    return partitions[index].logOrThrow();
   }
 
   private int index(int partition) {

@@ -24,8 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One log directory of an archive (a broker's log directories, opened read-only), with its partitions and checkpoints. Each of a broker's log
- * directories has its own checkpoint files. Immutable.
+ * One log directory of an archive (a broker's log directories, opened read-only), with its
+ * partitions and checkpoints. Each of a broker's log directories has its own checkpoint files.
+ * Immutable.
  */
 final class LogDirectory {
   static final Comparator<TopicPartition> ORDER =
@@ -37,7 +38,7 @@ final class LogDirectory {
   /** The directory in which brokers cache the indexes of tiered segments. */
   private static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
 
-  private static final List<String> KNOWN_FILES =
+  private static final List<String> LOG_DIRECTORY_FILES =
       List.of(
           "meta.properties",
           CleanShutdownMarker.FILE_NAME,
@@ -45,7 +46,7 @@ final class LogDirectory {
           OffsetCheckpoint.HIGH_WATERMARK);
 
   /** Suffixes of the directories that a broker does not serve. */
-  private static final List<String> NOT_SERVED = List.of("-delete", "-future", "-stray");
+  private static final List<String> IGNORED_SUFFIXES = List.of("-delete", "-future", "-stray");
 
   private static final Pattern PARTITION_NAME =
       Pattern.compile("([a-zA-Z0-9._-]{1,249})-(0|[1-9][0-9]{0,9})");
@@ -53,7 +54,7 @@ final class LogDirectory {
   private final Path path;
   private final Map<TopicPartition, Path> partitions = new TreeMap<>(ORDER);
   private final List<String> warnings = new ArrayList<>();
-  private final List<TopicPartition> listedPartitions = new ArrayList<>();
+  private final List<TopicPartition> partitionsOnDisk = new ArrayList<>();
   private final boolean cleanShutdown;
   private final Map<TopicPartition, Long> recoveryPoints;
   private final Map<TopicPartition, Long> logStartOffsets;
@@ -65,18 +66,19 @@ final class LogDirectory {
     this.path = path;
     list(topics);
     cleanShutdown = new CleanShutdownMarker(path).exists();
-    recoveryPoints = read(OffsetCheckpoint.RECOVERY_POINT, "validating all segments");
+    recoveryPoints = readCheckpoint(OffsetCheckpoint.RECOVERY_POINT, "validating all segments");
     logStartOffsets =
-        read(OffsetCheckpoint.LOG_START_OFFSET, "each log starts at its first segment");
+        readCheckpoint(OffsetCheckpoint.LOG_START_OFFSET, "each log starts at its first segment");
     cleanedOffsets =
-        read(OffsetCheckpoint.CLEANER, "compaction may be reported as missing segments");
+        readCheckpoint(OffsetCheckpoint.CLEANER, "compaction may be reported as missing segments");
     embedded = Files.exists(path.resolve(TopicsFile.FILE_NAME));
     // In a directory written by Whence itself (the embedded source), the high watermark checkpoint
-    // is updated only at shutdown, so it may describe a topic that has since been deleted. The checkpoint is therefore ignored.
+    // is updated only at shutdown, so it may describe a topic that has since been deleted. The
+    // checkpoint is therefore ignored.
     highWatermarks =
         embedded
             ? Map.of()
-            : read(OffsetCheckpoint.HIGH_WATERMARK, "missing segments may go undetected");
+            : readCheckpoint(OffsetCheckpoint.HIGH_WATERMARK, "missing segments may go undetected");
   }
 
   /**
@@ -102,7 +104,7 @@ final class LogDirectory {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
       for (Path entry : entries) {
         String name = String.valueOf(entry.getFileName());
-        isLogDirectory |= KNOWN_FILES.contains(name);
+        isLogDirectory |= LOG_DIRECTORY_FILES.contains(name);
         hasSegmentFiles |= name.endsWith(".log") || name.endsWith(".timeindex");
         if (Files.isDirectory(entry)) {
           isLogDirectory |= addDirectory(entry, name, topics);
@@ -112,7 +114,7 @@ final class LogDirectory {
       throw invalidDirectory(path, "cannot be listed (" + e + ")", e);
     }
     if (!isLogDirectory) {
-      Optional<Path> nested = DirectoryProbe.findNested(path, KNOWN_FILES);
+      Optional<Path> nested = DirectoryProbe.findNested(path, LOG_DIRECTORY_FILES);
       if (nested.isPresent()) {
         throw invalidDirectory(path, "is a parent of a log directory; use " + nested.get(), null);
       }
@@ -125,12 +127,15 @@ final class LogDirectory {
     }
   }
 
-  /** Registers a subdirectory. Returns true if the subdirectory is of a kind that Kafka creates, which identifies the parent as a log directory. */
+  /**
+   * Registers a subdirectory. Returns true if the subdirectory is of a kind that Kafka creates,
+   * which identifies the parent as a log directory.
+   */
   private boolean addDirectory(Path directory, String name, Pattern topics) {
     if (name.equals(REMOTE_INDEX_CACHE)) {
       return true;
     }
-    Optional<String> ignoredSuffix = NOT_SERVED.stream().filter(name::endsWith).findFirst();
+    Optional<String> ignoredSuffix = IGNORED_SUFFIXES.stream().filter(name::endsWith).findFirst();
     if (ignoredSuffix.isPresent()) {
       warnings.add(directory + ": ignored because of its suffix " + ignoredSuffix.get());
       return true;
@@ -144,7 +149,7 @@ final class LogDirectory {
       warnings.add(directory + ": ignored because it contains no partition files");
       return false;
     }
-    listedPartitions.add(partition.get());
+    partitionsOnDisk.add(partition.get());
     String topic = partition.get().topic();
     if (!topic.equals(CLUSTER_METADATA) && topics.matcher(topic).matches()) {
       partitions.put(partition.get(), directory);
@@ -152,8 +157,11 @@ final class LogDirectory {
     return true;
   }
 
-  /** Reads a checkpoint file. A malformed file is ignored, as it is by a broker, and {@code consequence} is included in the warning. */
-  private Map<TopicPartition, Long> read(String name, String consequence) {
+  /**
+   * Reads a checkpoint file. A malformed file is ignored, as it is by a broker, and {@code
+   * consequence} is included in the warning.
+   */
+  private Map<TopicPartition, Long> readCheckpoint(String name, String consequence) {
     try {
       return new OffsetCheckpoint(path.resolve(name)).read();
     } catch (CorruptFileException | IOException e) {
@@ -182,9 +190,12 @@ final class LogDirectory {
     return partitions;
   }
 
-  /** Returns every partition with a directory or a checkpoint entry, including the partitions that Whence does not serve. */
+  /**
+   * Returns every partition with a directory or a checkpoint entry, including the partitions that
+   * Whence does not serve.
+   */
   Stream<TopicPartition> hostedPartitions() {
-    return Stream.of(listedPartitions, recoveryPoints.keySet(), highWatermarks.keySet())
+    return Stream.of(partitionsOnDisk, recoveryPoints.keySet(), highWatermarks.keySet())
         .flatMap(Collection::stream);
   }
 
@@ -201,7 +212,7 @@ final class LogDirectory {
    *
    * @param cacheDirectory where the partition's indexes are cached; null to disable the cache
    */
-  ArchiveLoadOptions rules(
+  ArchiveLoadOptions loadOptions(
       TopicPartition partition, ArchiveOptions options, @Nullable Path cacheDirectory) {
     return new ArchiveLoadOptions(
         cleanShutdown,

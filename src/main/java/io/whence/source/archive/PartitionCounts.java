@@ -9,7 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives each topic's partition count from the partition directories, checkpoints and KRaft metadata log of an archive (a broker's log directories, opened read-only). Without a metadata log, the counts are lower bounds. Immutable.
+ * Derives each topic's partition count from the partition directories, checkpoints and KRaft
+ * metadata log of an archive (a broker's log directories, opened read-only). Without a metadata
+ * log, the counts are lower bounds. Immutable.
  */
 final class PartitionCounts {
   private final Map<String, Integer> localCounts = new HashMap<>();

@@ -2,7 +2,7 @@ package io.whence.source.embedded;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.leader.AppendBatch;
-import io.whence.log.segment.RecordKeeper;
+import io.whence.log.segment.RecordRetentionFilter;
 import io.whence.model.OffsetRange;
 import io.whence.source.InternalTopic;
 import java.io.IOException;
@@ -31,7 +31,7 @@ record EmbeddedInternalTopic(EmbeddedTopic topic) implements InternalTopic {
   }
 
   @Override
-  public long compact(int partition, RecordKeeper filter) throws IOException {
+  public long compact(int partition, RecordRetentionFilter filter) throws IOException {
     return topic.log(partition).compact(filter);
   }
 }

@@ -35,12 +35,15 @@ import java.util.concurrent.Executor;
  * Thread-safe.
  */
 public final class EmbeddedSource implements WritableLogSource, PreloadSource, AutoCloseable {
-  /** The number of log bytes between index checkpoints. It limits how much of a log must be rescanned after a crash. */
+  /**
+   * The number of log bytes between index checkpoints. It limits how much of a log must be
+   * rescanned after a crash.
+   */
   private static final int CHECKPOINT_BYTES = 16 << 20;
 
   private final String name;
   private final DataDirectory data;
-  private final Executor opener;
+  private final Executor logLifecycleExecutor;
   private final EmbeddedTopics topics;
   private final Maintenance maintenance;
   private final DelayedDeleter deleter;
@@ -50,7 +53,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   private EmbeddedSource(String name, DataDirectory data, EmbeddedOptions options, Disk disk) {
     this.name = name;
     this.data = data;
-    this.opener = options.opener();
+    this.logLifecycleExecutor = options.logLifecycleExecutor();
     this.budget = options.memory().timelines();
     this.deleter = new DelayedDeleter(options.scheduler(), options.deleteDelay());
     this.maintenance = new Maintenance(options, data, this::logs);
@@ -64,7 +67,8 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
             disk,
             options.memory());
     this.topics =
-        new EmbeddedTopics(data, new TopicDirectories(data, environment, opener), options.events());
+        new EmbeddedTopics(
+            data, new TopicDirectories(data, environment, logLifecycleExecutor), options.events());
   }
 
   /**
@@ -84,17 +88,17 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
     try {
       source.warnings = source.topics.load();
     } catch (IOException | RuntimeException e) {
-      source.abandon(e);
+      source.closeAfterFailedOpen(e);
       throw e;
     }
     source.maintenance.start();
     return source;
   }
 
-  private void abandon(Exception cause) {
+  private void closeAfterFailedOpen(Exception cause) {
     try (data) {
       for (PartitionLog log : logs()) {
-        log.abandon();
+        log.closeForDeletion();
       }
     } catch (IOException e) {
       cause.addSuppressed(e);
@@ -229,13 +233,13 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
     try (data) {
       Map<TopicPartition, Long> highWatermarks = closeLogs();
       deleter.deletePending();
-      data.markClean(highWatermarks);
+      data.markCleanShutdown(highWatermarks);
     }
   }
 
   private Map<TopicPartition, Long> closeLogs() throws IOException {
     Map<TopicPartition, Long> highWatermarks = new TreeMap<>(Maintenance.BY_TOPIC_AND_PARTITION);
-    InParallel.forEach(logs(), opener, PartitionLog::close);
+    InParallel.forEach(logs(), logLifecycleExecutor, PartitionLog::close);
     for (PartitionLog log : logs()) {
       highWatermarks.put(log.partition(), log.snapshot().highWatermark());
     }

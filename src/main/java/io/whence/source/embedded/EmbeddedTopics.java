@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The topics that this server stores itself (the embedded source). The data directory's {@link TopicsFile} is authoritative: a topic exists once the
- * file lists it, and is deleted once the file marks it as deleted. Only existing topics accept
- * writes. Thread-safe.
+ * The topics that this server stores itself (the embedded source). The data directory's {@link
+ * TopicsFile} is authoritative: a topic exists once the file lists it, and is deleted once the file
+ * marks it as deleted. Only existing topics accept writes. Thread-safe.
  */
 final class EmbeddedTopics {
   private final Object lock = new Object();
@@ -35,7 +35,7 @@ final class EmbeddedTopics {
 
   /** Deleted topics whose directories still exist. */
   @GuardedBy("lock")
-  private final List<TopicsFile.Entry> deleting = new ArrayList<>();
+  private final List<TopicsFile.Entry> pendingDeletions = new ArrayList<>();
 
   @GuardedBy("lock")
   private boolean closed;
@@ -56,17 +56,17 @@ final class EmbeddedTopics {
       List<String> warnings = new ArrayList<>();
       for (TopicsFile.Entry entry : data.topics().read()) {
         if (entry.isDeleting()) {
-          deleting.add(entry);
+          pendingDeletions.add(entry);
         } else {
           topics.put(entry.name(), directories.open(entry));
         }
       }
-      for (TopicsFile.Entry entry : List.copyOf(deleting)) {
+      for (TopicsFile.Entry entry : List.copyOf(pendingDeletions)) {
         removeDirectories(entry).ifPresent(warnings::add);
       }
       var knownPartitions =
           logs().stream().map(PartitionLog::partition).collect(Collectors.toSet());
-      for (Path unknownDirectory : directories.cleanUnknown(knownPartitions)) {
+      for (Path unknownDirectory : directories.deleteEmptyOrphanDirectories(knownPartitions)) {
         warnings.add(
             unknownDirectory + ": ignored because its topic is not in " + TopicsFile.FILE_NAME);
       }
@@ -94,10 +94,10 @@ final class EmbeddedTopics {
     synchronized (lock) {
       requireOpen();
       requireNew(name);
-      for (TopicsFile.Entry deleted : List.copyOf(deleting)) {
+      for (TopicsFile.Entry deleted : List.copyOf(pendingDeletions)) {
         if (deleted.name().equals(name)) {
           directories.remove(deleted);
-          deleting.remove(deleted);
+          pendingDeletions.remove(deleted);
         }
       }
       EmbeddedTopic created =
@@ -127,7 +127,7 @@ final class EmbeddedTopics {
   private void rollBackCreation(EmbeddedTopic created, IOException cause) {
     try {
       for (PartitionLog log : created.logs()) {
-        log.abandon();
+        log.closeForDeletion();
       }
       directories.remove(created.entry());
     } catch (IOException e) {
@@ -175,12 +175,12 @@ final class EmbeddedTopics {
       requireId(deleted.entry(), expectedId);
       TopicsFile.Entry deletionMarker =
           new TopicsFile.Entry(deleted.entry().name(), deleted.entry().id(), 0, Map.of());
-      deleting.add(deletionMarker);
+      pendingDeletions.add(deletionMarker);
       try {
         data.writeTopicsAfterDeletion(
             entries(topics.values().stream().filter(topic -> !topic.equals(deleted)).toList()));
       } catch (IOException e) {
-        deleting.remove(deletionMarker);
+        pendingDeletions.remove(deletionMarker);
         throw e;
       }
       topics.remove(deletionMarker.name());
@@ -211,7 +211,7 @@ final class EmbeddedTopics {
   private void removeFiles(EmbeddedTopic deleted, TopicsFile.Entry deletionMarker)
       throws IOException {
     for (PartitionLog log : deleted.logs()) {
-      log.abandon();
+      log.closeForDeletion();
     }
     removeDirectories(deletionMarker)
         .ifPresent(warning -> events.warned(deleted.logs().get(0).partition(), warning));
@@ -240,7 +240,7 @@ final class EmbeddedTopics {
   private Optional<String> removeDirectories(TopicsFile.Entry deletionMarker) {
     try {
       directories.remove(deletionMarker);
-      deleting.remove(deletionMarker);
+      pendingDeletions.remove(deletionMarker);
       data.writeTopicsAfterDeletion(entries(topics.values()));
       return Optional.empty();
     } catch (IOException e) {
@@ -254,7 +254,7 @@ final class EmbeddedTopics {
 
   @GuardedBy("lock")
   private List<TopicsFile.Entry> entries(Iterable<EmbeddedTopic> existing) {
-    List<TopicsFile.Entry> entries = new ArrayList<>(deleting);
+    List<TopicsFile.Entry> entries = new ArrayList<>(pendingDeletions);
     existing.forEach(topic -> entries.add(topic.entry()));
     return entries;
   }

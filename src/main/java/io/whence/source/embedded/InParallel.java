@@ -21,7 +21,9 @@ final class InParallel {
   /**
    * Runs the task on every item, even if some fail, and waits for all of them.
    *
-   * @throws IOException if any task failed. The first failure is thrown, with the others attached as suppressed exceptions. If the first failure is a RuntimeException, it is rethrown unwrapped.
+   * @throws IOException if any task failed. The first failure is thrown, with the others attached
+   *     as suppressed exceptions. If the first failure is a RuntimeException, it is rethrown
+   *     unwrapped.
    */
   static <T> void forEach(List<T> items, Executor executor, Task<T> task) throws IOException {
     List<CompletableFuture<Void>> futures = new ArrayList<>(items.size());
@@ -72,6 +74,8 @@ final class InParallel {
     if (first instanceof IOException failure) {
       throw failure;
     }
-    throw first instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(first);
+    throw first instanceof RuntimeException unchecked
+        ? unchecked
+        : new IllegalStateException(first);
   }
 }

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Periodically applies retention to the embedded source's logs, and writes their recovery points to the checkpoint file. Thread-safe. */
+/**
+ * Periodically applies retention to the embedded source's logs, and writes their recovery points to
+ * the checkpoint file. Thread-safe.
+ */
 final class Maintenance {
   static final Comparator<TopicPartition> BY_TOPIC_AND_PARTITION =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
@@ -21,25 +24,26 @@ final class Maintenance {
   private static final long CHECKPOINT_INTERVAL_SECONDS = 60;
 
   private final EmbeddedOptions options;
-  private final DataDirectory data;
+  private final DataDirectory dataDirectory;
   private final Supplier<List<PartitionLog>> logs;
-  private @Nullable ScheduledFuture<?> retention;
-  private @Nullable ScheduledFuture<?> checkpoints;
+  private @Nullable ScheduledFuture<?> retentionTask;
+  private @Nullable ScheduledFuture<?> checkpointTask;
 
-  Maintenance(EmbeddedOptions options, DataDirectory data, Supplier<List<PartitionLog>> logs) {
+  Maintenance(
+      EmbeddedOptions options, DataDirectory dataDirectory, Supplier<List<PartitionLog>> logs) {
     this.options = options;
-    this.data = data;
+    this.dataDirectory = dataDirectory;
     this.logs = logs;
   }
 
   synchronized void start() {
     long retentionMs = options.retentionInterval().toMillis();
-    retention =
+    retentionTask =
         options
             .scheduler()
             .scheduleWithFixedDelay(
                 this::applyRetention, retentionMs, retentionMs, TimeUnit.MILLISECONDS);
-    checkpoints =
+    checkpointTask =
         options
             .scheduler()
             .scheduleWithFixedDelay(
@@ -50,18 +54,18 @@ final class Maintenance {
   }
 
   synchronized void stop() {
-    if (retention != null) {
-      retention.cancel(false);
+    if (retentionTask != null) {
+      retentionTask.cancel(false);
     }
-    if (checkpoints != null) {
-      checkpoints.cancel(false);
+    if (checkpointTask != null) {
+      checkpointTask.cancel(false);
     }
   }
 
   private void applyRetention() {
     for (PartitionLog log : logs.get()) {
       try {
-        log.applyRetention(data);
+        log.applyRetention(dataDirectory);
       } catch (IOException | RuntimeException e) {
         // Continue with the other logs. The next run retries this log.
         options.events().warned(log.partition(), "retention failed: " + e);
@@ -71,9 +75,10 @@ final class Maintenance {
 
   private void storeRecoveryPoints() {
     try {
-      data.storeRecoveryPoints(this::highWatermarks);
+      dataDirectory.storeRecoveryPoints(this::highWatermarks);
     } catch (IOException | RuntimeException e) {
-      // Only warn: the previous checkpoint remains valid, and an exception would cancel all future runs of this task.
+      // Only warn: the previous checkpoint remains valid, and an exception would cancel all future
+      // runs of this task.
       logs.get().stream()
           .findFirst()
           .ifPresent(

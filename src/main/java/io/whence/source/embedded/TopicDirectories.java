@@ -26,27 +26,27 @@ import java.util.stream.Stream;
 
 /** Creates, opens and removes the directories of topics. Thread-safe. */
 final class TopicDirectories {
-  private final DataDirectory data;
+  private final DataDirectory dataDirectory;
   private final LogEnvironment environment;
-  private final Executor opener;
+  private final Executor openExecutor;
 
-  TopicDirectories(DataDirectory data, LogEnvironment environment, Executor opener) {
-    this.data = data;
+  TopicDirectories(DataDirectory dataDirectory, LogEnvironment environment, Executor openExecutor) {
+    this.dataDirectory = dataDirectory;
     this.environment = environment;
-    this.opener = opener;
+    this.openExecutor = openExecutor;
   }
 
   /** Creates the directories of a new topic, and removes them again on failure. */
   EmbeddedTopic create(TopicsFile.Entry entry) throws IOException {
     List<TopicPartition> partitions = partitions(entry);
     for (TopicPartition partition : partitions) {
-      removeEmptyLeftover(data.partitionPath(partition));
+      removeEmptyLeftover(dataDirectory.partitionPath(partition));
     }
-    data.removeCheckpoints(partitions);
+    dataDirectory.removeCheckpoints(partitions);
     try {
       return open(entry);
     } catch (IOException | RuntimeException e) {
-      discard(partitions, e);
+      deleteAfterFailedCreate(partitions, e);
       throw e;
     }
   }
@@ -62,10 +62,10 @@ final class TopicDirectories {
     delete(directory);
   }
 
-  private void discard(List<TopicPartition> partitions, Exception cause) {
+  private void deleteAfterFailedCreate(List<TopicPartition> partitions, Exception cause) {
     try {
       for (TopicPartition partition : partitions) {
-        delete(data.partitionPath(partition));
+        delete(dataDirectory.partitionPath(partition));
       }
     } catch (IOException e) {
       cause.addSuppressed(e); // The directories are empty, so the next startup deletes them.
@@ -79,11 +79,11 @@ final class TopicDirectories {
     try {
       InParallel.forEach(
           partitions(entry),
-          opener,
+          openExecutor,
           partition -> logs.put(partition.partition(), openLog(entry, partition, config)));
     } catch (IOException | RuntimeException e) {
       for (PartitionLog log : logs.values()) {
-        log.abandon();
+        log.closeForDeletion();
       }
       throw e;
     }
@@ -101,7 +101,7 @@ final class TopicDirectories {
 
   private PartitionLog openLog(TopicsFile.Entry entry, TopicPartition partition, LogConfig config)
       throws IOException {
-    Path directory = data.partitionPath(partition);
+    Path directory = dataDirectory.partitionPath(partition);
     Files.createDirectories(directory);
     Path file = directory.resolve(PartitionMetadataFile.FILE_NAME);
     PartitionMetadataFile metadata = new PartitionMetadataFile(file);
@@ -123,8 +123,8 @@ final class TopicDirectories {
         partition,
         config,
         environment,
-        data.recoveryPoint(partition),
-        data.logStartOffset(partition));
+        dataDirectory.recoveryPoint(partition),
+        dataDirectory.logStartOffset(partition));
   }
 
   /** Removes the remaining directories of a deleted topic. */
@@ -138,9 +138,9 @@ final class TopicDirectories {
     }
     // Remove the checkpoints first. Otherwise, a recreated topic could inherit the deleted topic's
     // log start offset.
-    data.removeCheckpoints(removed);
+    dataDirectory.removeCheckpoints(removed);
     for (TopicPartition partition : removed) {
-      delete(data.partitionPath(partition));
+      delete(dataDirectory.partitionPath(partition));
     }
   }
 
@@ -182,11 +182,15 @@ final class TopicDirectories {
    * Deletes partition directories left by interrupted topic creations.
    *
    * @param existingPartitions the partitions of existing topics
-   * @return the directories that belong to no existing topic but were not deleted, because they may contain records
+   * @return the directories that belong to no existing topic but were not deleted, because they may
+   *     contain records
    */
-  List<Path> cleanUnknown(Set<TopicPartition> existingPartitions) throws IOException {
+  List<Path> deleteEmptyOrphanDirectories(Set<TopicPartition> existingPartitions)
+      throws IOException {
     Set<String> names =
-        existingPartitions.stream().map(TopicPartition::toString).collect(Collectors.toUnmodifiableSet());
+        existingPartitions.stream()
+            .map(TopicPartition::toString)
+            .collect(Collectors.toUnmodifiableSet());
     List<Path> keptDirectories = new ArrayList<>();
     for (Path directory : partitionDirectories()) {
       if (names.contains(fileName(directory))) {
@@ -202,7 +206,7 @@ final class TopicDirectories {
   }
 
   private List<Path> partitionDirectories() throws IOException {
-    try (Stream<Path> directories = Files.list(data.path())) {
+    try (Stream<Path> directories = Files.list(dataDirectory.path())) {
       return directories.filter(Files::isDirectory).sorted().toList();
     }
   }

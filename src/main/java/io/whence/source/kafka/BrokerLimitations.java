@@ -19,7 +19,7 @@ final class BrokerLimitations {
   private final Compactions compactions;
 
   /** The kinds of warning that have already been logged. */
-  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+  private final Set<String> loggedKinds = ConcurrentHashMap.newKeySet();
 
   BrokerLimitations(
       String source,
@@ -33,12 +33,12 @@ final class BrokerLimitations {
   }
 
   List<String> warnings() {
-    return Stream.of(topicIds(), replication(), compactions.sizeWarning())
+    return Stream.of(topicIdWarning(), replicationWarning(), compactions.sizeWarning())
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private Optional<String> topicIds() {
+  private Optional<String> topicIdWarning() {
     if (topics.all().values().stream().anyMatch(topic -> topic.id().isPlaceholder())) {
       return Optional.of(
           "the cluster reports no topic IDs, so Whence cannot detect a recreated topic; after"
@@ -52,7 +52,7 @@ final class BrokerLimitations {
     return Optional.empty();
   }
 
-  private Optional<String> replication() {
+  private Optional<String> replicationWarning() {
     return topics.partitions().stream()
         .filter(FollowedPartition::isUnsupported)
         .flatMap(replica -> replica.fault().stream())
@@ -67,13 +67,13 @@ final class BrokerLimitations {
 
   /** Logs each kind of warning once. */
   void log() {
-    log("topic IDs", topicIds());
-    log("replication", replication());
+    log("topic IDs", topicIdWarning());
+    log("replication", replicationWarning());
     log("sizes", compactions.sizeWarning());
   }
 
   private void log(String kind, Optional<String> warning) {
-    if (warning.isPresent() && logged.add(kind)) {
+    if (warning.isPresent() && loggedKinds.add(kind)) {
       LOG.warnf("source '%s': %s", source, warning.get());
     }
   }

@@ -22,33 +22,37 @@ import java.util.stream.Collectors;
 final class CleanupPolicies {
   private final PartitionAdminQueries queries;
   private final Duration interval;
-  private final Set<FollowedPartition> polled = new HashSet<>();
+  private final Set<FollowedPartition> polledReplicas = new HashSet<>();
   private final Map<TopicId, Boolean> compactedByTopic = new ConcurrentHashMap<>();
 
   /** The error message for each topic whose policy could not be read, by topic name. */
   private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
-  private long fullPollNanos = System.nanoTime();
+  private long lastFullPollNanos = System.nanoTime();
 
   CleanupPolicies(PartitionAdminQueries queries, Duration interval) {
     this.queries = queries;
     this.interval = interval;
   }
 
-  /** Reads the cleanup policy for each replica that has not been polled yet. Once per interval, the policy is read again for all replicas. */
+  /**
+   * Reads the cleanup policy for each replica that has not been polled yet. Once per interval, the
+   * policy is read again for all replicas.
+   */
   void poll(List<FollowedPartition> replicas) throws InterruptedException {
     long nowNanos = System.nanoTime();
-    if (nowNanos - fullPollNanos >= interval.toNanos()) {
-      fullPollNanos = nowNanos;
-      polled.clear();
-      failures.keySet().retainAll(names(replicas));
+    if (nowNanos - lastFullPollNanos >= interval.toNanos()) {
+      lastFullPollNanos = nowNanos;
+      polledReplicas.clear();
+      failures.keySet().retainAll(topicNames(replicas));
       compactedByTopic
           .keySet()
           .retainAll(replicas.stream().map(FollowedPartition::topicId).collect(Collectors.toSet()));
     }
-    List<FollowedPartition> due = replicas.stream().filter(r -> !polled.contains(r)).toList();
-    Policies policies = queries.policies(names(due));
-    failures.keySet().removeAll(policies.compacts().keySet());
+    List<FollowedPartition> due =
+        replicas.stream().filter(r -> !polledReplicas.contains(r)).toList();
+    Policies policies = queries.policies(topicNames(due));
+    failures.keySet().removeAll(policies.compactedByTopic().keySet());
     failures.putAll(policies.failures());
     FirstFailure failure = new FirstFailure();
     due.forEach(replica -> failure.run(() -> apply(policies, replica, nowNanos)));
@@ -59,14 +63,14 @@ final class CleanupPolicies {
     }
   }
 
-  private static Set<String> names(List<FollowedPartition> replicas) {
+  private static Set<String> topicNames(List<FollowedPartition> replicas) {
     return replicas.stream().map(each -> each.partition().topic()).collect(Collectors.toSet());
   }
 
   private void apply(Policies policies, FollowedPartition replica, long requestNanos)
       throws IOException {
     String topic = replica.partition().topic();
-    Boolean reportedCompacted = policies.compacts().get(topic);
+    Boolean reportedCompacted = policies.compactedByTopic().get(topic);
     if (reportedCompacted != null) {
       compactedByTopic.put(replica.topicId(), reportedCompacted);
     } else if (!policies.failures().containsKey(topic)) {
@@ -74,7 +78,7 @@ final class CleanupPolicies {
       // The next poll requests the policy again.
       return;
     }
-    polled.add(replica);
+    polledReplicas.add(replica);
     Boolean lastKnownCompacted = compactedByTopic.get(replica.topicId());
     if (lastKnownCompacted == null) {
       replica.compaction().markPolicyUnknown();
@@ -85,8 +89,11 @@ final class CleanupPolicies {
     }
   }
 
-  /** Returns whether compaction is disabled for a replica's topic, according to the last known policy. */
-  boolean excludesCompaction(FollowedPartition replica) {
+  /**
+   * Returns whether compaction is disabled for a replica's topic, according to the last known
+   * policy.
+   */
+  boolean isCompactionDisabled(FollowedPartition replica) {
     return !compactedByTopic.getOrDefault(replica.topicId(), true);
   }
 

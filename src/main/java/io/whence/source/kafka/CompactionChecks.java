@@ -4,7 +4,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.source.kafka.PartitionAdminQueries.LeaderSize;
-import io.whence.source.kafka.replica.Fetched;
+import io.whence.source.kafka.replica.FetchProgress;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.LeaderOffset;
 import io.whence.source.kafka.replica.Leaders;
@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Periodically checks the replicas of compacted topics for records that Kafka's log cleaner has
- * removed. The checks run in rounds, normally one per interval. A round first requests the leader's log size for every partition that is due for a check. If the size does not rule out that records were removed, the partition is reread: it is fetched from the leader again and compared with the replica.
+ * removed. The checks run in rounds, normally one per interval. A round first requests the leader's
+ * log size for every partition that is due for a check. If the size does not rule out that records
+ * were removed, the partition is reread: it is fetched from the leader again and compared with the
+ * replica.
  *
  * <p>Only one thread may run the rounds; any thread may read the warnings.
  */
@@ -39,9 +42,9 @@ final class CompactionChecks {
    * How long to wait for the replicas to fetch the records that were produced while the log sizes
    * were being measured.
    */
-  private static final long IN_FLIGHT_MS = 200;
+  private static final long IN_FLIGHT_WAIT_MS = 200;
 
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
+  private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(10);
   private static final long UNKNOWN_SIZE_FETCH_BYTES = 64 << 10;
   private static final long UNKNOWN_END = -1;
 
@@ -62,11 +65,15 @@ final class CompactionChecks {
     private long dueNanos = System.nanoTime();
     private long firstOffset;
 
-    /** The bytes that {@link #previousSize} may include but that the replica had not fetched at that time. */
+    /**
+     * The bytes that {@link #previousSize} may include but that the replica had not fetched at that
+     * time.
+     */
     private long inFlightBytes;
 
     /** The number of consecutive rounds in which the reread was postponed. */
     private int deferrals;
+
     private final RereadBackoff backoff = new RereadBackoff();
     private boolean retrying;
 
@@ -80,9 +87,10 @@ final class CompactionChecks {
   }
 
   /** The check of one partition in the current round. */
-  private record Check(State state, SizeMeasurement measure, long inFlightBytes, long roundNanos) {
+  private record Check(
+      State state, SizeMeasurement measurement, long inFlightBytes, long roundNanos) {
     long expectedBytes() {
-      return measure.size().map(LeaderSize::sizeBytes).orElse(UNKNOWN_SIZE_FETCH_BYTES);
+      return measurement.size().map(LeaderSize::sizeBytes).orElse(UNKNOWN_SIZE_FETCH_BYTES);
     }
   }
 
@@ -103,11 +111,11 @@ final class CompactionChecks {
 
   /** Checks the replicas that are due. */
   void run(List<FollowedPartition> replicas) throws InterruptedException {
-    List<FollowedPartition> due = due(replicas);
+    List<FollowedPartition> due = dueReplicas(replicas);
     if (due.isEmpty()) {
       return;
     }
-    Map<FollowedPartition, Check> checks = measure(due);
+    Map<FollowedPartition, Check> checks = measureSizes(due);
     Map<FollowedPartition, Long> offsetCounts = new HashMap<>();
     checks.forEach(
         (replica, check) -> {
@@ -125,7 +133,7 @@ final class CompactionChecks {
                 .toList());
     while (!queue.isEmpty()) {
       for (CompactionPass pass :
-          fetcher.begin(queue, each -> requireValue(checks, each).expectedBytes())) {
+          fetcher.startNextBatch(queue, each -> requireValue(checks, each).expectedBytes())) {
         fetcher.cancellation().check();
         reread(pass, requireValue(checks, pass.replica()));
       }
@@ -136,7 +144,7 @@ final class CompactionChecks {
     return Objects.requireNonNull(values.get(replica), "a replica in this round");
   }
 
-  private List<FollowedPartition> due(List<FollowedPartition> replicas) {
+  private List<FollowedPartition> dueReplicas(List<FollowedPartition> replicas) {
     List<FollowedPartition> compacted =
         replicas.stream().filter(replica -> replica.compaction().needsChecks()).toList();
     states.keySet().retainAll(new HashSet<>(compacted));
@@ -154,34 +162,36 @@ final class CompactionChecks {
     return due;
   }
 
-  private Map<FollowedPartition, Check> measure(List<FollowedPartition> due)
+  private Map<FollowedPartition, Check> measureSizes(List<FollowedPartition> due)
       throws InterruptedException {
     long roundNanos = System.nanoTime();
-    Map<FollowedPartition, Fetched> fetched = new HashMap<>();
+    Map<FollowedPartition, FetchProgress> fetched = new HashMap<>();
     Map<TopicPartition, Position> latestPositions = new HashMap<>();
     for (FollowedPartition replica : due) {
       requireValue(states, replica).dueNanos = nextRound(roundNanos);
-      fetched.put(replica, replica.fetchedSoFar());
+      fetched.put(replica, replica.fetchProgress());
       latestPositions.put(replica.partition(), new Position.Latest());
     }
     PartitionAdminQueries.Sizes sizes = queries.describeSizes(latestPositions.keySet());
     sizeFailure = sizes.failure();
-    var responses = leaders.listOffsets(latestPositions, IsolationLevel.READ_UNCOMMITTED, fetcher.timeout());
+    var responses =
+        leaders.listOffsets(latestPositions, IsolationLevel.READ_UNCOMMITTED, fetcher.timeout());
     Map<FollowedPartition, SizeMeasurement> measurements = new HashMap<>();
     for (FollowedPartition replica : due) {
       measurements.put(
           replica,
           new SizeMeasurement(
-              Optional.ofNullable(sizes.known().get(replica.partition())),
+              Optional.ofNullable(sizes.byPartition().get(replica.partition())),
               requireValue(fetched, replica),
-              await(Objects.requireNonNull(responses.get(replica.partition())))));
+              awaitEndOffset(Objects.requireNonNull(responses.get(replica.partition())))));
     }
     boolean busy = measurements.values().stream().anyMatch(SizeMeasurement::isBusy);
-    fetcher.sleep(busy ? IN_FLIGHT_MS : 0);
+    fetcher.sleep(busy ? IN_FLIGHT_WAIT_MS : 0);
     Map<FollowedPartition, Check> checks = new HashMap<>();
     measurements.forEach(
         (replica, measurement) -> {
-          long inFlight = busy ? replica.fetchedSoFar().bytes() - measurement.fetched().bytes() : 0;
+          long inFlight =
+              busy ? replica.fetchProgress().bytes() - measurement.fetched().bytes() : 0;
           checks.put(
               replica, new Check(requireValue(states, replica), measurement, inFlight, roundNanos));
         });
@@ -197,7 +207,7 @@ final class CompactionChecks {
     return originNanos + ((afterNanos - originNanos) / intervalNanos + 1) * intervalNanos;
   }
 
-  private long await(CompletableFuture<LeaderOffset> end) throws InterruptedException {
+  private long awaitEndOffset(CompletableFuture<LeaderOffset> end) throws InterruptedException {
     try {
       return end.get(fetcher.timeout().toMillis(), TimeUnit.MILLISECONDS).offset();
     } catch (ExecutionException | TimeoutException e) {
@@ -216,12 +226,15 @@ final class CompactionChecks {
     }
     state.firstOffset = firstOffset;
     if (state.deferrals + 1 < state.backoff.busyIntervals()
-        && check.measure().suggestsNothingRemovedSince(state.previousSize, state.inFlightBytes)) {
-      // The size suggests, but does not prove, that no records were removed. Postpone the reread without recording a successful check.
+        && check
+            .measurement()
+            .suggestsNothingRemovedSince(state.previousSize, state.inFlightBytes)) {
+      // The size suggests, but does not prove, that no records were removed. Postpone the reread
+      // without recording a successful check.
       state.deferrals++;
       return true;
     }
-    if (!check.measure().provesNothingRemovedSince(state.previousSize)) {
+    if (!check.measurement().provesNothingRemovedSince(state.previousSize)) {
       return false;
     }
     recordSuccess(replica, check, check.roundNanos(), firstOffset);
@@ -243,14 +256,14 @@ final class CompactionChecks {
       if (state.failure != null && state.retrying) {
         state.dueNanos += (state.backoff.recordFailure() - 1) * interval.toNanos();
       }
-      retry(state);
+      scheduleRetry(state);
       return;
     }
     if (removed.getAsLong() > 0) {
       onRemoved.accept(replica.partition(), removed.getAsLong());
     }
     state.backoff.recordSuccess(removed.getAsLong() > 0);
-    if (check.measure().size().isEmpty()) {
+    if (check.measurement().size().isEmpty()) {
       state.dueNanos += (state.backoff.intervals() - 1) * interval.toNanos();
     }
     state.firstOffset = pass.firstOffset();
@@ -258,10 +271,11 @@ final class CompactionChecks {
   }
 
   /**
-   * Schedules a retry of a failed check. The first retry runs after a short delay. Later retries wait for a regular round, because each failed reread may have downloaded most of the partition.
+   * Schedules a retry of a failed check. The first retry runs after a short delay. Later retries
+   * wait for a regular round, because each failed reread may have downloaded most of the partition.
    */
-  private static void retry(State state) {
-    long retryNanos = System.nanoTime() + FIRST_RETRY.toNanos();
+  private static void scheduleRetry(State state) {
+    long retryNanos = System.nanoTime() + FIRST_RETRY_DELAY.toNanos();
     if (!state.retrying && retryNanos - state.dueNanos < 0) {
       state.dueNanos = retryNanos;
     }
@@ -271,7 +285,7 @@ final class CompactionChecks {
 
   private void recordSuccess(FollowedPartition replica, Check check, long nanos, long firstOffset) {
     State state = check.state();
-    state.previousSize = check.measure();
+    state.previousSize = check.measurement();
     state.inFlightBytes = check.inFlightBytes();
     state.deferrals = 0;
     state.retrying = false;
@@ -279,19 +293,22 @@ final class CompactionChecks {
     // Stop checking only after two checks with compaction disabled, because the log cleaner may
     // still have been running during the first one.
     boolean wasDisabled = state.compactionDisabled;
-    state.compactionDisabled = policies.excludesCompaction(replica);
+    state.compactionDisabled = policies.isCompactionDisabled(replica);
     try {
       if (wasDisabled && state.compactionDisabled) {
         replica.compaction().recordFinalCheck(nanos, firstOffset);
       } else if (!replica.compaction().recordCheck(nanos, firstOffset)) {
-        retry(state);
+        scheduleRetry(state);
       }
     } catch (IOException e) {
       state.failure = e.toString();
     }
   }
 
-  /** Returns the error message of the last DescribeLogDirs request. Returns empty if the request succeeded or there are no compacted partitions. */
+  /**
+   * Returns the error message of the last DescribeLogDirs request. Returns empty if the request
+   * succeeded or there are no compacted partitions.
+   */
   Optional<String> sizeFailure() {
     return states.isEmpty() ? Optional.empty() : Optional.ofNullable(sizeFailure);
   }

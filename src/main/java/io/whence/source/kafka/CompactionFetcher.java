@@ -34,12 +34,15 @@ final class CompactionFetcher {
   private static final int BATCH_FETCH_BYTES = 16 << 20;
 
   /**
-   * The maximum number of partitions that are prefetched together. Prefetched partitions are processed one at a time, so in a larger batch the last responses would be old by the time they are used.
+   * The maximum number of partitions that are prefetched together. Prefetched partitions are
+   * processed one at a time, so in a larger batch the last responses would be old by the time they
+   * are used.
    */
   private static final int BATCH_PARTITIONS = 256;
 
   /**
-   * The bandwidth limit divided by this number is the rate that compaction checks are guaranteed, even while other downloads compete for bandwidth.
+   * The bandwidth limit divided by this number is the rate that compaction checks are guaranteed,
+   * even while other downloads compete for bandwidth.
    */
   private static final int BANDWIDTH_DIVISOR = 2;
 
@@ -49,7 +52,7 @@ final class CompactionFetcher {
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   /** The topics whose ID was verified after the last fetch. */
-  private final Set<TopicId> verified = new HashSet<>();
+  private final Set<TopicId> verifiedTopicIds = new HashSet<>();
 
   private long resumeNanos = System.nanoTime();
 
@@ -60,9 +63,11 @@ final class CompactionFetcher {
   }
 
   /**
-   * Starts rereading the next batch of partitions, and removes them from the queue. The first records of all partitions in the batch are fetched with one request per leader. A small partition needs no further fetch.
+   * Starts rereading the next batch of partitions, and removes them from the queue. The first
+   * records of all partitions in the batch are fetched with one request per leader. A small
+   * partition needs no further fetch.
    */
-  List<CompactionPass> begin(
+  List<CompactionPass> startNextBatch(
       Queue<FollowedPartition> queue, ToLongFunction<FollowedPartition> expectedBytes) {
     awaitBandwidth();
     List<CompactionPass> passes = new ArrayList<>();
@@ -81,21 +86,22 @@ final class CompactionFetcher {
       try {
         bytes += await(response).bytes().remaining();
       } catch (WhenceException e) {
-        // Fail the future, so that the CompactionPass that uses it does not wait for a second timeout.
+        // Fail the future, so that the CompactionPass that uses it does not wait for a second
+        // timeout.
         response.completeExceptionally(e);
       }
     }
-    received(bytes);
+    recordDownload(bytes);
     return passes;
   }
 
   FetchedBatches fetch(FollowedPartition replica, long offset) {
     awaitBandwidth();
     CompletableFuture<FetchedBatches> response =
-        queue(replica, offset, fetchBytes(PARTITION_FETCH_BYTES));
+        enqueueFetch(replica, offset, fetchBytes(PARTITION_FETCH_BYTES));
     leaders.flush();
     FetchedBatches fetched = await(response);
-    received(fetched.bytes().remaining());
+    recordDownload(fetched.bytes().remaining());
     return fetched;
   }
 
@@ -104,7 +110,8 @@ final class CompactionFetcher {
         Math.min(requestedBytes, Math.min(PARTITION_FETCH_BYTES, bandwidth.bytesPerSecond()));
   }
 
-  CompletableFuture<FetchedBatches> queue(FollowedPartition replica, long offset, int maxBytes) {
+  CompletableFuture<FetchedBatches> enqueueFetch(
+      FollowedPartition replica, long offset, int maxBytes) {
     Brokers.Target target =
         new Brokers.Target(replica.partition(), replica.topicId(), IsolationLevel.READ_UNCOMMITTED);
     return leaders.fetch(target, offset, maxBytes, timeout());
@@ -114,7 +121,9 @@ final class CompactionFetcher {
     try {
       return response.get(2 * timeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof WhenceException failure ? failure : new IllegalStateException(e);
+      throw e.getCause() instanceof WhenceException failure
+          ? failure
+          : new IllegalStateException(e);
     } catch (TimeoutException e) {
       throw WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the fetch timed out");
     } catch (InterruptedException e) {
@@ -122,18 +131,21 @@ final class CompactionFetcher {
     }
   }
 
-  private void received(long bytes) {
-    verified.clear();
+  private void recordDownload(long bytes) {
+    verifiedTopicIds.clear();
     resumeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(charge(bandwidth, bytes));
   }
 
   /**
    * Counts a download against the shared bandwidth, and returns the milliseconds to pause. The
-   * pause is capped at the time that the download would take at half of the bandwidth limit. If the limit requires a longer pause, the other downloads wait longer instead, so the total rate stays within the limit.
+   * pause is capped at the time that the download would take at half of the bandwidth limit. If the
+   * limit requires a longer pause, the other downloads wait longer instead, so the total rate stays
+   * within the limit.
    */
   static long charge(Bandwidth bandwidth, long bytes) {
-    long maxPauseMs = TimeUnit.SECONDS.toMillis(BANDWIDTH_DIVISOR * bytes) / bandwidth.bytesPerSecond();
-    return Math.min(bandwidth.charge(bytes), maxPauseMs);
+    long maxPauseMs =
+        TimeUnit.SECONDS.toMillis(BANDWIDTH_DIVISOR * bytes) / bandwidth.bytesPerSecond();
+    return Math.min(bandwidth.recordDownload(bytes), maxPauseMs);
   }
 
   private void awaitBandwidth() {
@@ -141,15 +153,16 @@ final class CompactionFetcher {
   }
 
   /**
-   * Returns whether the topic still has the replica's topic ID. Before Kafka 3.1, Fetch identifies topics only by name, so the fetched records could otherwise belong to a recreated topic.
+   * Returns whether the topic still has the replica's topic ID. Before Kafka 3.1, Fetch identifies
+   * topics only by name, so the fetched records could otherwise belong to a recreated topic.
    */
   boolean isSameTopic(FollowedPartition replica) throws IOException {
     try {
-      if (!verified.contains(replica.topicId())
+      if (!verifiedTopicIds.contains(replica.topicId())
           && queries.hasId(replica.partition().topic(), replica.topicId())) {
-        verified.add(replica.topicId());
+        verifiedTopicIds.add(replica.topicId());
       }
-      return verified.contains(replica.topicId());
+      return verifiedTopicIds.contains(replica.topicId());
     } catch (InterruptedException e) {
       throw interrupted();
     }
@@ -159,7 +172,10 @@ final class CompactionFetcher {
     return leaders.limits().requestTimeout();
   }
 
-  /** Returns a cancellation whose check throws {@link CancellationException} once {@link #stop} has been called. */
+  /**
+   * Returns a cancellation whose check throws {@link CancellationException} once {@link #stop} has
+   * been called.
+   */
   Cancellation cancellation() {
     return () -> sleep(0);
   }

@@ -28,7 +28,7 @@ final class CompactionPass implements LeaderRecords {
   private final long firstOffset;
 
   /** The number of times that the replica had been truncated when this pass started. */
-  private final int truncations;
+  private final int initialTruncationCount;
 
   private @Nullable CompletableFuture<FetchedBatches> prefetched;
   private @Nullable FetchedRecords records;
@@ -36,7 +36,7 @@ final class CompactionPass implements LeaderRecords {
   CompactionPass(FollowedPartition replica, CompactionFetcher fetcher) {
     this.replica = replica;
     this.fetcher = fetcher;
-    this.truncations = replica.truncations();
+    this.initialTruncationCount = replica.truncations();
     this.firstOffset = replica.log().firstOffset();
   }
 
@@ -45,7 +45,8 @@ final class CompactionPass implements LeaderRecords {
   }
 
   /**
-   * Returns the time at which this pass was created, which precedes its first fetch. The pass detects every record that compaction removed before that time.
+   * Returns the time at which this pass was created, which precedes its first fetch. The pass
+   * detects every record that compaction removed before that time.
    */
   long startNanos() {
     return startNanos;
@@ -55,16 +56,21 @@ final class CompactionPass implements LeaderRecords {
     return firstOffset;
   }
 
-  /** Queues the first fetch without sending it, so that several partitions can share one Fetch request. */
+  /**
+   * Queues the first fetch without sending it, so that several partitions can share one Fetch
+   * request.
+   */
   CompletableFuture<FetchedBatches> prefetch(int maxBytes) {
-    CompletableFuture<FetchedBatches> response = fetcher.queue(replica, firstOffset, maxBytes);
+    CompletableFuture<FetchedBatches> response =
+        fetcher.enqueueFetch(replica, firstOffset, maxBytes);
     prefetched = response;
     return response;
   }
 
   @Override
-  public boolean has(long offset, long timestampMs) {
-    Optional<RecordStamp> record = recordsAt(offset).at(offset, cursor, fetcher.cancellation());
+  public boolean containsRecord(long offset, long timestampMs) {
+    Optional<RecordStamp> record =
+        recordsAt(offset).recordAt(offset, cursor, fetcher.cancellation());
     if (record.isPresent()
         && replica.hasRecordTimestamps()
         && record.get().timestampMs() != timestampMs) {
@@ -86,7 +92,9 @@ final class CompactionPass implements LeaderRecords {
   }
 
   /**
-   * Fetches from an offset, and retries while the response is empty. A response can be empty if the broker is throttling the client, or if the high watermark of a new leader has not caught up yet.
+   * Fetches from an offset, and retries while the response is empty. A response can be empty if the
+   * broker is throttling the client, or if the high watermark of a new leader has not caught up
+   * yet.
    */
   private FetchedRecords fetch(long offset) {
     long sinceNanos = System.nanoTime();
@@ -109,6 +117,6 @@ final class CompactionPass implements LeaderRecords {
 
   @Override
   public boolean isFromReplicatedLog() throws IOException {
-    return truncations == replica.truncations() && fetcher.isSameTopic(replica);
+    return initialTruncationCount == replica.truncations() && fetcher.isSameTopic(replica);
   }
 }

@@ -16,14 +16,16 @@ import java.util.function.Supplier;
 
 /**
  * Removes records from the local replicas after Kafka's log cleaner has removed them from the
- * leader. Kafka does not notify clients of compaction, so one thread polls each topic's {@code cleanup.policy}, and another thread checks the compacted partitions for removed records. A check may have to fetch a whole partition again, which can take minutes, so a single thread would be slow to detect policy changes.
- * Thread-safe.
+ * leader. Kafka does not notify clients of compaction, so one thread polls each topic's {@code
+ * cleanup.policy}, and another thread checks the compacted partitions for removed records. A check
+ * may have to fetch a whole partition again, which can take minutes, so a single thread would be
+ * slow to detect policy changes. Thread-safe.
  */
 final class Compactions implements AutoCloseable {
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /** The interval at which both threads look for new replicas. */
-  private static final Duration TICK = Duration.ofMillis(500);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(500);
 
   private final String source;
   private final Supplier<List<FollowedPartition>> replicas;
@@ -34,7 +36,7 @@ final class Compactions implements AutoCloseable {
   private final CompactionChecks checks;
   private final DownloadLedger downloads;
   private final Duration interval;
-  private final Duration tick;
+  private final Duration pollInterval;
   private final BackgroundTask policyTask;
   private final BackgroundTask checkTask;
 
@@ -71,15 +73,15 @@ final class Compactions implements AutoCloseable {
             policies,
             fetcher,
             interval,
-            (partition, count) -> events.removed(source, partition, count));
-    this.tick = min(interval, TICK);
+            (partition, count) -> events.compactedRecordsRemoved(source, partition, count));
+    this.pollInterval = min(interval, MAX_POLL_INTERVAL);
     this.policyTask = new BackgroundTask(options.resources().threads(), this::pollPolicies);
     this.checkTask = new BackgroundTask(options.resources().threads(), this::runChecks);
   }
 
   private void countReread(long bytes) {
     downloads.add(DownloadPurpose.COMPACTION, bytes);
-    events.reread(source, bytes);
+    events.fetchedForCompactionCheck(source, bytes);
   }
 
   private static Duration min(Duration first, Duration second) {
@@ -108,11 +110,12 @@ final class Compactions implements AutoCloseable {
           events.taskFailed(source, e);
         }
       }
-    } while (task.pause(tick));
+    } while (task.pause(pollInterval));
   }
 
   /**
-   * Returns a warning if DescribeLogDirs failed. Without the log sizes, every check has to download the compacted partitions again.
+   * Returns a warning if DescribeLogDirs failed. Without the log sizes, every check has to download
+   * the compacted partitions again.
    */
   Optional<String> sizeWarning() {
     return checks
@@ -124,7 +127,7 @@ final class Compactions implements AutoCloseable {
                         + " checks back off to one every %s. Grant Describe on the cluster, raise"
                         + " compaction-check or exclude those topics. Cause: %s")
                     .formatted(
-                        ByteSizes.format(downloads.lastDay(DownloadPurpose.COMPACTION)),
+                        ByteSizes.format(downloads.bytesInLastDay(DownloadPurpose.COMPACTION)),
                         Durations.format(interval.multipliedBy(RereadBackoff.MAX_INTERVALS)),
                         cause));
   }
@@ -141,7 +144,7 @@ final class Compactions implements AutoCloseable {
     checkTask.stop();
     fetcher.stop();
     leaders.close();
-    Deadline deadline = Deadline.in(CLOSE_LIMIT);
+    Deadline deadline = Deadline.in(CLOSE_TIMEOUT);
     checkTask.awaitStop(deadline);
     policyTask.awaitStop(deadline);
   }

@@ -6,13 +6,16 @@ import org.apache.kafka.clients.consumer.Consumer;
 /** Reports the bytes that one consumer has received. Not thread-safe. */
 final class ConsumerBytes {
   private final LongConsumer onBytes;
-  private long reported;
+  private long reportedBytes;
 
   ConsumerBytes(LongConsumer onBytes) {
     this.onBytes = onBytes;
   }
 
-  /** Reports the bytes received since the previous call. Must be called before the consumer is closed. */
+  /**
+   * Reports the bytes received since the previous call. Must be called before the consumer is
+   * closed.
+   */
   void report(Consumer<?, ?> consumer) {
     consumer
         .metrics()
@@ -21,8 +24,8 @@ final class ConsumerBytes {
               if (name.name().equals("incoming-byte-total")
                   && name.group().equals("consumer-metrics")
                   && metric.metricValue() instanceof Double total) {
-                onBytes.accept(total.longValue() - reported);
-                reported = total.longValue();
+                onBytes.accept(total.longValue() - reportedBytes);
+                reportedBytes = total.longValue();
               }
             });
   }

@@ -39,11 +39,15 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class ConsumerScan implements RecordScan {
-  /** The maximum number of partitions that are assigned to the consumer at a time. This limits the memory used for fetch buffers. */
-  private static final int MAX_ASSIGNED = 8;
+  /**
+   * The maximum number of partitions that are assigned to the consumer at a time. This limits the
+   * memory used for fetch buffers.
+   */
+  private static final int MAX_ASSIGNED_PARTITIONS = 8;
 
   /**
-   * The value of {@code max.poll.records}. A poll decompresses all records that it returns, so the value is chosen such that records of 1 MiB each fill at most a quarter of the heap.
+   * The value of {@code max.poll.records}. A poll decompresses all records that it returns, so the
+   * value is chosen such that records of 1 MiB each fill at most a quarter of the heap.
    */
   private static final int MAX_POLL_RECORDS =
       (int) Math.min(250, Runtime.getRuntime().maxMemory() >> 22);
@@ -51,7 +55,7 @@ final class ConsumerScan implements RecordScan {
   /** Long enough for a leader election or a fetch from tiered storage. */
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
   private static final Duration TOPIC_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Map<String, Object> settings;
@@ -64,7 +68,7 @@ final class ConsumerScan implements RecordScan {
   private final Queue<Chunk> chunks = new ArrayDeque<>();
   private @Nullable KafkaConsumer<byte[], byte[]> consumer;
   private int startedRanges;
-  private long checkedNanos;
+  private long lastTopicCheckNanos;
 
   private record Cursor(int rangeIndex, long offset) {}
 
@@ -82,10 +86,12 @@ final class ConsumerScan implements RecordScan {
     this.cancellation = cancellation;
     timeout = Collections.max(List.of(MIN_TIMEOUT, requestTimeout));
     settings = GrouplessConsumer.settings(clientSettings, isolation, MAX_POLL_RECORDS, timeout);
-    // Keep the wait short. The consumer fetches ahead, and a fetch that waits at the end of one log would delay the first fetch of the next partition.
+    // Keep the wait short. The consumer fetches ahead, and a fetch that waits at the end of one log
+    // would delay the first fetch of the next partition.
     settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
     settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 4 << 20);
-    // Lets the operating system size the socket buffer. Kafka's default of 64 KiB limits throughput.
+    // Lets the operating system size the socket buffer. Kafka's default of 64 KiB limits
+    // throughput.
     settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1);
   }
 
@@ -114,7 +120,7 @@ final class ConsumerScan implements RecordScan {
     } catch (OffsetOutOfRangeException e) {
       verifyTopics();
       Cursor cursor = Objects.requireNonNull(assigned.get(e.partitions().iterator().next()));
-      throw ranges.get(cursor.rangeIndex()).missing(cursor.offset());
+      throw ranges.get(cursor.rangeIndex()).offsetOutOfRangeError(cursor.offset());
     } catch (KafkaException e) {
       KafkaFault fault = KafkaFault.of(e);
       throw WhenceException.of(fault.reason(), "cannot read from the cluster: " + fault.message());
@@ -131,7 +137,7 @@ final class ConsumerScan implements RecordScan {
     for (Range range : ranges) {
       long end = Objects.requireNonNull(endOffsets.get(partition(range)));
       if (end < range.endOffset()) {
-        throw range.missing(Math.max(end, range.startOffset()));
+        throw range.offsetOutOfRangeError(Math.max(end, range.startOffset()));
       }
     }
     assign(newConsumer);
@@ -140,7 +146,9 @@ final class ConsumerScan implements RecordScan {
 
   private void assign(KafkaConsumer<byte[], byte[]> activeConsumer) {
     int first = startedRanges;
-    for (; startedRanges < ranges.size() && assigned.size() < MAX_ASSIGNED; startedRanges++) {
+    for (;
+        startedRanges < ranges.size() && assigned.size() < MAX_ASSIGNED_PARTITIONS;
+        startedRanges++) {
       Range range = ranges.get(startedRanges);
       assigned.put(partition(range), new Cursor(startedRanges, range.startOffset()));
     }
@@ -151,16 +159,17 @@ final class ConsumerScan implements RecordScan {
   }
 
   private void poll(KafkaConsumer<byte[], byte[]> activeConsumer) {
-    ConsumerRecords<byte[], byte[]> polled = activeConsumer.poll(POLL);
+    ConsumerRecords<byte[], byte[]> polled = activeConsumer.poll(POLL_TIMEOUT);
     int assignedBefore = assigned.size();
-    // Use nextOffsets() to track progress, because it also advances past transaction markers, aborted transactions and compacted batches, for which no records are returned.
+    // Use nextOffsets() to track progress, because it also advances past transaction markers,
+    // aborted transactions and compacted batches, for which no records are returned.
     polled
         .nextOffsets()
         .forEach((partition, next) -> advance(partition, polled.records(partition), next.offset()));
     if (assigned.size() < assignedBefore) {
       assign(activeConsumer);
     }
-    if (System.nanoTime() - checkedNanos > TOPIC_CHECK_INTERVAL.toNanos()) {
+    if (System.nanoTime() - lastTopicCheckNanos > TOPIC_CHECK_INTERVAL.toNanos()) {
       receivedBytes.report(activeConsumer);
       verifyTopics();
     }
@@ -179,8 +188,8 @@ final class ConsumerScan implements RecordScan {
         break;
       }
       long size = KafkaRecordReader.sizeOf(record);
-      if (size > StoredRecord.LARGEST_BYTES) {
-        throw StoredRecord.tooLarge(record.offset(), size, StoredRecord.LARGEST_BYTES);
+      if (size > StoredRecord.MAX_SIZE_BYTES) {
+        throw StoredRecord.tooLarge(record.offset(), size, StoredRecord.MAX_SIZE_BYTES);
       }
       records.add(KafkaRecordReader.toStoredRecord(record));
     }
@@ -201,14 +210,14 @@ final class ConsumerScan implements RecordScan {
     try (KafkaWait unused = KafkaWait.begin()) {
       topicCheck.run();
     }
-    checkedNanos = System.nanoTime();
+    lastTopicCheckNanos = System.nanoTime();
   }
 
   @Override
   public void close() {
     if (consumer != null) {
       receivedBytes.report(consumer);
-      consumer.close(CloseOptions.timeout(POLL));
+      consumer.close(CloseOptions.timeout(POLL_TIMEOUT));
     }
   }
 }

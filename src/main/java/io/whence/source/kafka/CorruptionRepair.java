@@ -9,12 +9,13 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Refetches a replica from the first offset at which a reader found corruption. A replica under repair cannot serve lookups until it has caught up again, so the repair is postponed while the leader is unreachable. Not
- * thread-safe.
+ * Refetches a replica from the first offset at which a reader found corruption. A replica under
+ * repair cannot serve lookups until it has caught up again, so the repair is postponed while the
+ * leader is unreachable. Not thread-safe.
  */
 final class CorruptionRepair {
   /** A leader counts as reachable if the replica was in sync with it within this time. */
-  private static final long RECENT_MS = Duration.ofSeconds(5).toMillis();
+  private static final long MAX_STALENESS_MS = Duration.ofSeconds(5).toMillis();
 
   private final String source;
   private final Supplier<List<FollowedPartition>> partitions;
@@ -39,7 +40,7 @@ final class CorruptionRepair {
           && isLeaderReachable(partition)
           && partition.refetchFrom(from.getAsLong())) {
         fetchers.reposition(partition);
-        events.repaired(source, partition.partition(), from.getAsLong());
+        events.repairStarted(source, partition.partition(), from.getAsLong());
       }
     }
   }
@@ -47,6 +48,6 @@ final class CorruptionRepair {
   private static boolean isLeaderReachable(FollowedPartition partition) {
     return partition.fault().isEmpty()
         && partition.isCaughtUp()
-        && partition.stalenessMs() < RECENT_MS;
+        && partition.stalenessMs() < MAX_STALENESS_MS;
   }
 }

@@ -27,7 +27,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Deletes the replicas of topics that no longer exist. Not thread-safe.
  *
  * <p>Invariant: files are deleted only after Kafka has reported several times in a row that their
- * topic does not exist. The files are kept if a topic is merely excluded by the topic filter or hidden by ACLs. If the Kafka cluster has none of the topics that were on disk at startup, the files of those topics are also kept, because the source may be connected to a different cluster.
+ * topic does not exist. The files are kept if a topic is merely excluded by the topic filter or
+ * hidden by ACLs. If the Kafka cluster has none of the topics that were on disk at startup, the
+ * files of those topics are also kept, because the source may be connected to a different cluster.
  */
 final class DeletedTopicCleaner {
   /**
@@ -39,11 +41,13 @@ final class DeletedTopicCleaner {
   private final Path directory;
   private final Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> ids;
   private final Duration timeout;
-  private final Map<TopicId, Integer> absences = new HashMap<>();
-  private Set<TopicId> fromEarlierRuns = Set.of();
+  private final Map<TopicId, Integer> absenceCounts = new HashMap<>();
+  private Set<TopicId> topicsAtStartup = Set.of();
   private boolean isSameCluster;
 
-  /** @param ids requests the current topic ID for each of the given topic names */
+  /**
+   * @param ids requests the current topic ID for each of the given topic names
+   */
   DeletedTopicCleaner(
       Path directory,
       Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> ids,
@@ -54,8 +58,8 @@ final class DeletedTopicCleaner {
   }
 
   /** Records which topics are on disk at startup. Must be called before any replica is opened. */
-  void begin() throws IOException {
-    fromEarlierRuns = Set.copyOf(onDisk());
+  void recordTopicsAtStartup() throws IOException {
+    topicsAtStartup = Set.copyOf(topicIdsOnDisk());
   }
 
   /**
@@ -66,18 +70,18 @@ final class DeletedTopicCleaner {
    * @throws IOException if a deletion failed; the next call retries it
    */
   void check(Set<TopicId> liveTopics) throws IOException, InterruptedException {
-    isSameCluster |= fromEarlierRuns.stream().anyMatch(liveTopics::contains);
+    isSameCluster |= topicsAtStartup.stream().anyMatch(liveTopics::contains);
     Map<TopicId, String> names = new HashMap<>();
-    for (TopicId id : onDisk()) {
-      if (!liveTopics.contains(id) && (isSameCluster || !fromEarlierRuns.contains(id))) {
-        name(id).ifPresent(name -> names.put(id, name));
+    for (TopicId id : topicIdsOnDisk()) {
+      if (!liveTopics.contains(id) && (isSameCluster || !topicsAtStartup.contains(id))) {
+        readTopicName(id).ifPresent(name -> names.put(id, name));
       }
     }
-    Set<TopicId> deleted = deleted(names);
-    absences.keySet().retainAll(deleted);
+    Set<TopicId> deleted = findDeletedTopics(names);
+    absenceCounts.keySet().retainAll(deleted);
     FirstFailure failures = new FirstFailure();
     for (TopicId id : deleted) {
-      if (absences.merge(id, 1, Integer::sum) >= ABSENCES_UNTIL_DELETED) {
+      if (absenceCounts.merge(id, 1, Integer::sum) >= ABSENCES_UNTIL_DELETED) {
         failures.run(() -> ReplicaDirectories.delete(directory, id));
       }
     }
@@ -85,7 +89,7 @@ final class DeletedTopicCleaner {
   }
 
   /** Returns the topics whose name is unknown to Kafka or now has another ID. */
-  private Set<TopicId> deleted(Map<TopicId, String> names) throws InterruptedException {
+  private Set<TopicId> findDeletedTopics(Map<TopicId, String> names) throws InterruptedException {
     Set<TopicId> deleted = new HashSet<>();
     if (names.isEmpty()) {
       return deleted;
@@ -112,7 +116,7 @@ final class DeletedTopicCleaner {
     }
   }
 
-  private List<TopicId> onDisk() throws IOException {
+  private List<TopicId> topicIdsOnDisk() throws IOException {
     List<TopicId> found = new ArrayList<>();
     try (Stream<Path> children = Files.list(directory)) {
       for (Path child : children.filter(Files::isDirectory).toList()) {
@@ -131,7 +135,7 @@ final class DeletedTopicCleaner {
   }
 
   /** Reads a topic's name from its partition directories. */
-  private Optional<String> name(TopicId id) throws IOException {
+  private Optional<String> readTopicName(TopicId id) throws IOException {
     try (Stream<Path> partitions = Files.list(directory.resolve(id.toString()))) {
       return partitions
           .map(path -> String.valueOf(path.getFileName()))

@@ -20,14 +20,18 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.jboss.logging.Logger;
 
-/** Uses ListOffsets and DescribeLogDirs to estimate how much data must be downloaded from Kafka to index topics. Thread-safe. */
+/**
+ * Uses ListOffsets and DescribeLogDirs to estimate how much data must be downloaded from Kafka to
+ * index topics. Thread-safe.
+ */
 final class DownloadForecast {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
   private static final String SEPARATOR_LINE = "*".repeat(100);
   private static final long LARGE_BYTES = 10_000_000_000L;
 
   /**
-   * The number of offsets above which a warning is logged if the size in bytes is unknown. At 1 kB per record, this corresponds to {@link #LARGE_BYTES}.
+   * The number of offsets above which a warning is logged if the size in bytes is unknown. At 1 kB
+   * per record, this corresponds to {@link #LARGE_BYTES}.
    */
   private static final long LARGE_OFFSETS = 10_000_000;
 
@@ -45,7 +49,10 @@ final class DownloadForecast {
     this.options = options;
   }
 
-  /** A partition's already indexed offsets, and the timestamp from which the partition should be indexed. */
+  /**
+   * A partition's already indexed offsets, and the timestamp from which the partition should be
+   * indexed.
+   */
   private record Replica(OffsetRange indexed, long fromMs) {
     OffsetSpec start() {
       if (fromMs == IndexDemand.LOG_END) {
@@ -55,18 +62,22 @@ final class DownloadForecast {
     }
   }
 
-  /** Estimates and logs the startup download on a new thread, once {@code replicasOpened} completes. */
-  void announceAfter(CompletionStage<Void> replicasOpened, Supplier<List<FollowedPartition>> partitions) {
+  /**
+   * Estimates and logs the startup download on a new thread, once {@code replicasOpened} completes.
+   */
+  void reportEstimateAfter(
+      CompletionStage<Void> replicasOpened, Supplier<List<FollowedPartition>> partitions) {
     replicasOpened.thenRunAsync(
-        () -> announce(partitions.get()),
+        () -> reportEstimate(partitions.get()),
         task -> options.resources().threads().newThread(task).start());
   }
 
-  private void announce(List<FollowedPartition> partitions) {
+  private void reportEstimate(List<FollowedPartition> partitions) {
     Map<TopicPartition, Replica> replicas = new HashMap<>();
     for (FollowedPartition partition : partitions) {
       replicas.put(
-          partition.partition(), new Replica(range(partition), demand.fromMs(partition.topicId())));
+          partition.partition(),
+          new Replica(indexedRange(partition), demand.fromMs(partition.topicId())));
     }
     try {
       ExpectedDownload download = replicas.isEmpty() ? ExpectedDownload.NONE : estimate(replicas);
@@ -76,7 +87,7 @@ final class DownloadForecast {
               LOG.warnf(
                   "%n%s%nLARGE DOWNLOAD: source '%s' %s%n%s",
                   SEPARATOR_LINE, source, text, SEPARATOR_LINE));
-      options.resources().events().expectsDownload(source, download);
+      options.resources().events().downloadEstimated(source, download);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
@@ -84,10 +95,14 @@ final class DownloadForecast {
     }
   }
 
-  /** Returns a warning if the download is expected to exceed 10 GB. The warning explains how to avoid the download. */
+  /**
+   * Returns a warning if the download is expected to exceed 10 GB. The warning explains how to
+   * avoid the download.
+   */
   static Optional<String> warning(String source, ExpectedDownload download, boolean onDemand) {
-    boolean hasUnknownSizes = download.unsizedPartitions() > 0;
-    if (download.bytes() <= LARGE_BYTES && !(hasUnknownSizes && download.offsets() > LARGE_OFFSETS)) {
+    boolean hasUnknownSizes = download.partitionsOfUnknownSize() > 0;
+    if (download.bytes() <= LARGE_BYTES
+        && !(hasUnknownSizes && download.offsets() > LARGE_OFFSETS)) {
       return Optional.empty();
     }
     String size =
@@ -103,7 +118,10 @@ final class DownloadForecast {
     return Optional.of("needs to download " + size + " from Kafka for its index. " + alternative);
   }
 
-  /** Returns the warning about a large startup download, if there is one. The warning is cleared permanently once {@code finished} returns true. */
+  /**
+   * Returns the warning about a large startup download, if there is one. The warning is cleared
+   * permanently once {@code finished} returns true.
+   */
   Optional<String> startupWarning(BooleanSupplier finished) {
     if (startupWarning.isPresent() && finished.getAsBoolean()) {
       startupWarning = Optional.empty();
@@ -114,15 +132,16 @@ final class DownloadForecast {
   /**
    * Estimates the download for indexing a topic from the given time. It blocks on admin requests.
    *
-   * @param indexed the offset range that other Whence nodes have already indexed, keyed by partition number
+   * @param indexed the offset range that other Whence nodes have already indexed, keyed by
+   *     partition number
    */
   ExpectedDownload estimate(FollowedTopic topic, long fromMs, Map<Integer, OffsetRange> indexed)
       throws InterruptedException {
     Map<TopicPartition, Replica> replicas = new HashMap<>();
     for (int number = 0; number < topic.count(); number++) {
       OffsetRange range =
-          topic.hosts(number)
-              ? range(topic.partition(number))
+          topic.hasReplica(number)
+              ? indexedRange(topic.partition(number))
               : indexed.getOrDefault(number, new OffsetRange(0, 0));
       replicas.put(
           new TopicPartition(topic.name(), number),
@@ -131,7 +150,7 @@ final class DownloadForecast {
     return estimate(replicas);
   }
 
-  private static OffsetRange range(FollowedPartition replica) {
+  private static OffsetRange indexedRange(FollowedPartition replica) {
     LogSnapshot log = replica.log().snapshot();
     return new OffsetRange(log.firstOffset(), log.highWatermark());
   }

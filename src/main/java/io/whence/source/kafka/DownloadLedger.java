@@ -27,7 +27,7 @@ final class DownloadLedger {
   private final long[][] buckets = new long[BUCKETS][DownloadPurpose.values().length];
 
   @GuardedBy("this")
-  private long newest;
+  private long newestBucket;
 
   DownloadLedger(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -37,19 +37,19 @@ final class DownloadLedger {
   @SuppressWarnings("EnumOrdinal")
   synchronized void add(DownloadPurpose purpose, long bytes) {
     advance();
-    buckets[(int) (newest % BUCKETS)][purpose.ordinal()] += bytes;
+    buckets[(int) (newestBucket % BUCKETS)][purpose.ordinal()] += bytes;
   }
 
   @SuppressWarnings("EnumOrdinal")
-  synchronized long lastDay(DownloadPurpose purpose) {
+  synchronized long bytesInLastDay(DownloadPurpose purpose) {
     advance();
     return Arrays.stream(buckets).mapToLong(bucket -> bucket[purpose.ordinal()]).sum();
   }
 
-  Map<DownloadPurpose, Long> lastDay() {
+  Map<DownloadPurpose, Long> bytesInLastDay() {
     Map<DownloadPurpose, Long> bytes = new EnumMap<>(DownloadPurpose.class);
     for (DownloadPurpose purpose : DownloadPurpose.values()) {
-      bytes.put(purpose, lastDay(purpose));
+      bytes.put(purpose, bytesInLastDay(purpose));
     }
     return bytes;
   }
@@ -57,21 +57,21 @@ final class DownloadLedger {
   @GuardedBy("this")
   private void advance() {
     long current = (nanoTime.getAsLong() - originNanos) / BUCKET_NANOS;
-    while (newest < current) {
-      newest++;
-      Arrays.fill(buckets[(int) (newest % BUCKETS)], 0);
+    while (newestBucket < current) {
+      newestBucket++;
+      Arrays.fill(buckets[(int) (newestBucket % BUCKETS)], 0);
     }
   }
 
   /**
    * Returns a listener that counts a fetcher's bytes, and forwards all events to {@code events}.
    */
-  FetchEvents counting(DownloadPurpose purpose, FetchEvents events) {
-    return new Counting(this, purpose, events);
+  FetchEvents countingListener(DownloadPurpose purpose, FetchEvents events) {
+    return new ByteCountingListener(this, purpose, events);
   }
 
-  private record Counting(DownloadLedger ledger, DownloadPurpose purpose, FetchEvents events)
-      implements FetchEvents {
+  private record ByteCountingListener(
+      DownloadLedger ledger, DownloadPurpose purpose, FetchEvents events) implements FetchEvents {
     @Override
     public void fetchCompleted(String fetcher, int broker, long records, long bytes, long nanos) {
       ledger.add(purpose, bytes);

@@ -23,7 +23,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Holds the extraction rules of a Kafka source that indexes event time, which is a time stored in a record's key, value or header. A topic's rule consists of the location of that time in the record and whether a Schema Registry is used to decode it. Immutable.
+ * Holds the extraction rules of a Kafka source that indexes event time, which is a time stored in a
+ * record's key, value or header. A topic's rule consists of the location of that time in the record
+ * and whether a Schema Registry is used to decode it. Immutable.
  *
  * <p>Invariant: all timestamps in a replica were extracted by the same rule. The file {@code
  * event-time.properties} holds each topic's rule, and is updated only after the replicas built with
@@ -33,9 +35,9 @@ public final class EventTimeIndex {
   private static final String RULES_FILE = "event-time.properties";
 
   /** The property key of the default rule. No topic can have this name. */
-  private static final String OTHER_TOPICS = "*";
+  private static final String DEFAULT_RULE_KEY = "*";
 
-  private static final Pattern REPLICA = Pattern.compile("([\\w-]{22})/([\\w.-]+)-(\\d{1,9})");
+  private static final Pattern REPLICA_PATH = Pattern.compile("([\\w-]{22})/([\\w.-]+)-(\\d{1,9})");
 
   private final EventTimeSetting setting;
   private final Optional<RecordDecoder> decoder;
@@ -46,7 +48,9 @@ public final class EventTimeIndex {
   }
 
   /**
-   * Returns the subdirectory in which an event-time source stores its replicas. No version of Whence reads this subdirectory when it indexes record timestamps, so the two kinds of replica are never mixed up.
+   * Returns the subdirectory in which an event-time source stores its replicas. No version of
+   * Whence reads this subdirectory when it indexes record timestamps, so the two kinds of replica
+   * are never mixed up.
    */
   public static Path directory(Path configured) {
     return configured.resolve("event-time");
@@ -57,12 +61,12 @@ public final class EventTimeIndex {
   }
 
   EventTimeBatches batches(String topic) {
-    return new EventTimeBatches(new EventTimeExtractor(setting.of(topic), decoder));
+    return new EventTimeBatches(new EventTimeExtractor(setting.specFor(topic), decoder));
   }
 
   /**
-   * Returns a warning for each per-topic override whose topic does not exist, because a misspelled topic name would otherwise go
-   * unnoticed.
+   * Returns a warning for each per-topic override whose topic does not exist, because a misspelled
+   * topic name would otherwise go unnoticed.
    */
   List<String> warnings(Set<String> topics) {
     return setting.overrides().keySet().stream()
@@ -77,7 +81,7 @@ public final class EventTimeIndex {
     AtomicFile file = new AtomicFile(directory.resolve(RULES_FILE));
     Properties stored = read(file);
     Properties current = new Properties();
-    current.setProperty(OTHER_TOPICS, rule(setting.spec()));
+    current.setProperty(DEFAULT_RULE_KEY, rule(setting.spec()));
     setting.overrides().forEach((topic, spec) -> current.setProperty(topic, rule(spec)));
     if (current.equals(stored)) {
       return;
@@ -87,7 +91,7 @@ public final class EventTimeIndex {
       paths = tree.map(directory.toRealPath()::relativize).toList();
     }
     for (Path path : paths) {
-      Matcher replica = REPLICA.matcher(path.toString());
+      Matcher replica = REPLICA_PATH.matcher(path.toString());
       if (replica.matches()
           && !rule(current, replica.group(2)).equals(rule(stored, replica.group(2)))) {
         ReplicaDirectories.delete(
@@ -102,7 +106,9 @@ public final class EventTimeIndex {
   }
 
   /**
-   * Returns the rule in the form in which it is stored. If the event time is in the key or value, the rule also states whether a Schema Registry is configured, because a registry allows more records to be decoded.
+   * Returns the rule in the form in which it is stored. If the event time is in the key or value,
+   * the rule also states whether a Schema Registry is configured, because a registry allows more
+   * records to be decoded.
    */
   private String rule(EventTimeSpec spec) {
     boolean decodes = decoder.isPresent() && spec.part() != EventTimeSpec.Part.HEADER;
@@ -110,10 +116,13 @@ public final class EventTimeIndex {
   }
 
   private static String rule(Properties rules, String topic) {
-    return rules.getProperty(topic, rules.getProperty(OTHER_TOPICS, ""));
+    return rules.getProperty(topic, rules.getProperty(DEFAULT_RULE_KEY, ""));
   }
 
-  /** Reads the stored rules. Returns empty properties if the file is missing or malformed, which causes every replica to be rebuilt. */
+  /**
+   * Reads the stored rules. Returns empty properties if the file is missing or malformed, which
+   * causes every replica to be rebuilt.
+   */
   private static Properties read(AtomicFile file) throws IOException {
     try {
       Properties rules = new Properties();

@@ -14,7 +14,10 @@ final class FirstFailure {
     void run() throws IOException;
   }
 
-  /** Runs a step and records any exception. Later exceptions are attached to the first one as suppressed exceptions. */
+  /**
+   * Runs a step and records any exception. Later exceptions are attached to the first one as
+   * suppressed exceptions.
+   */
   void run(Step step) {
     try {
       step.run();

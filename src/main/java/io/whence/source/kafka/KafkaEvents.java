@@ -5,7 +5,10 @@ import io.whence.model.TopicPartition;
 import io.whence.source.ExpectedDownload;
 import io.whence.source.kafka.membership.MembershipEvents;
 
-/** A listener for the events of a Kafka source. The methods are called on the source's own threads and must not block. */
+/**
+ * A listener for the events of a Kafka source. The methods are called on the source's own threads
+ * and must not block.
+ */
 public interface KafkaEvents extends FetchEvents, MembershipEvents {
   KafkaEvents NOOP = new KafkaEvents() {};
 
@@ -13,12 +16,14 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
   default void refreshFailed(String source, String problem) {}
 
   /** A topic refresh has ended. {@code complete} is true if every topic is now being replicated. */
-  default void refreshed(String source, boolean complete) {}
+  default void topicRefreshFinished(String source, boolean complete) {}
 
   /**
-   * The progress of replication has changed. {@code faultDescription} describes the error of one failing partition, and is empty if no partition is failing.
+   * The progress of replication has changed. {@code faultDescription} describes the error of one
+   * failing partition, and is empty if no partition is failing.
    */
-  default void progressed(String source, int partitionCount, int caughtUpCount, String faultDescription) {}
+  default void replicationProgressChanged(
+      String source, int partitionCount, int caughtUpCount, String faultDescription) {}
 
   /** A background task threw an exception. The task will run again. */
   default void taskFailed(String source, RuntimeException failure) {}
@@ -27,18 +32,22 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
    * A compaction check removed records from a replica, because Kafka's log cleaner had removed them
    * from the leader.
    */
-  default void removed(String source, TopicPartition partition, long recordCount) {}
+  default void compactedRecordsRemoved(String source, TopicPartition partition, long recordCount) {}
 
   /**
-   * A corrupt replica is being refetched from an offset. The replica serves no lookups until it has caught up.
+   * A corrupt replica is being refetched from an offset. The replica serves no lookups until it has
+   * caught up.
    */
-  default void repaired(String source, TopicPartition partition, long fromOffset) {}
+  default void repairStarted(String source, TopicPartition partition, long fromOffset) {}
 
-  /** Reports how much data the source expects to download from Kafka to complete its index. Called once after startup. */
-  default void expectsDownload(String source, ExpectedDownload download) {}
+  /**
+   * Reports how much data the source expects to download from Kafka to complete its index. Called
+   * once after startup.
+   */
+  default void downloadEstimated(String source, ExpectedDownload download) {}
 
   /** A compaction check downloaded {@code bytes} while rereading a partition. */
-  default void reread(String source, long bytes) {}
+  default void fetchedForCompactionCheck(String source, long bytes) {}
 
   /** Lookups of unindexed offsets downloaded {@code bytes} from the brokers. */
   default void fetchedForLookups(long bytes) {}

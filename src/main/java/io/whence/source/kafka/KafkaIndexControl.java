@@ -19,7 +19,7 @@ import java.util.Optional;
  * {@link OnDemandTopics} and {@link DownloadForecast}. Thread-safe.
  */
 record KafkaIndexControl(
-    ServedTopics served,
+    ServedTopics servedTopics,
     KafkaTopicCache topics,
     OnDemandTopics onDemand,
     DownloadForecast forecast,
@@ -28,13 +28,13 @@ record KafkaIndexControl(
     implements OnDemandIndex {
   @Override
   public State state(String topic) {
-    return onDemand.state(served.require(topic).id());
+    return onDemand.state(servedTopics.require(topic).id());
   }
 
   @Override
   public Uni<Optional<ExpectedDownload>> estimate(
       String topic, long fromMs, Map<Integer, OffsetRange> indexed, BrokerWait wait) {
-    FollowedTopic servedTopic = served.require(topic);
+    FollowedTopic servedTopic = servedTopics.require(topic);
     return threads.await(
         wait, () -> threads.submit(() -> forecast.estimate(servedTopic, fromMs, indexed)));
   }
@@ -42,7 +42,7 @@ record KafkaIndexControl(
   @Override
   public void start(String topic, long fromMs) {
     try {
-      onDemand.start(served.require(topic), fromMs);
+      onDemand.start(servedTopics.require(topic), fromMs);
     } catch (IOException e) {
       throw StorageFailures.of(
           e, "store the start of the index of topic '" + topic + "'", directory);
@@ -52,19 +52,21 @@ record KafkaIndexControl(
   @Override
   public void drop(String topic) {
     try {
-      onDemand.drop(served.require(topic));
+      onDemand.drop(servedTopics.require(topic));
     } catch (IOException e) {
       throw StorageFailures.of(e, "drop the index of topic '" + topic + "'", directory);
     }
   }
 
   @Override
-  public List<Notice> takeNotices() {
+  public List<Notice> drainNotices() {
     return onDemand.queries().takeNotices();
   }
 
   @Override
   public void receive(Notice notice) {
-    topics.find(notice.topic()).ifPresent(servedTopic -> onDemand.queries().receive(servedTopic, notice));
+    topics
+        .find(notice.topic())
+        .ifPresent(servedTopic -> onDemand.queries().receive(servedTopic, notice));
   }
 }

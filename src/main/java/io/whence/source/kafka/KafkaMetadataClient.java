@@ -62,8 +62,9 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   /** Adds default timeouts to the operator's settings. */
   static Map<String, Object> settings(Map<String, Object> configured, Duration requestTimeout) {
     Map<String, Object> settings = new HashMap<>();
-    ClientTimeouts.put(settings, configured, requestTimeout);
-    // Kafka rejects a default.api.timeout.ms below request.timeout.ms, so set the API timeout only if the operator has not configured a request timeout.
+    ClientTimeouts.addDefaults(settings, configured, requestTimeout);
+    // Kafka rejects a default.api.timeout.ms below request.timeout.ms, so set the API timeout only
+    // if the operator has not configured a request timeout.
     if (!configured.containsKey(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG)) {
       settings.put(
           AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
@@ -116,7 +117,10 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
                             : CompletableFuture.failedFuture(failure))));
   }
 
-  /** Lists the topics that match the filter. Topics that this client is not authorized to describe are omitted. */
+  /**
+   * Lists the topics that match the filter. Topics that this client is not authorized to describe
+   * are omitted.
+   */
   Map<String, Topic> topics(TopicFilter filter)
       throws InterruptedException, ExecutionException, TimeoutException {
     ListTopicsOptions options = new ListTopicsOptions().listInternal(true).timeoutMs(timeoutMs);
@@ -199,12 +203,13 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   }
 
   @Override
-  public Map<String, CompletableFuture<Map<Integer, Integer>>> nodes(Collection<String> topics) {
+  public Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds(
+      Collection<String> topics) {
     return describe(topics, KafkaMetadataClient::nodes);
   }
 
   @Override
-  public Map<String, CompletableFuture<TopicId>> ids(Collection<String> topics) {
+  public Map<String, CompletableFuture<TopicId>> topicIds(Collection<String> topics) {
     return describe(topics, TopicIds::of);
   }
 

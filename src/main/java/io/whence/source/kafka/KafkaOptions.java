@@ -16,9 +16,11 @@ import java.util.regex.Pattern;
 /**
  * The configuration of a Kafka source.
  *
- * @param directory the directory for the local replicas, which can safely be deleted while the server is stopped
+ * @param directory the directory for the local replicas, which can safely be deleted while the
+ *     server is stopped
  * @param client Kafka client settings, including {@code bootstrap.servers}
- * @param lanes the number of replica fetchers, which the configuration calls lanes. Each fetcher has its own connection to every broker.
+ * @param lanes the number of replica fetchers, which the configuration calls lanes. Each fetcher
+ *     has its own connection to every broker.
  * @param limits the limits on index retention and download rate
  * @param writable whether clients may change topics
  */
@@ -65,15 +67,20 @@ public record KafkaOptions(
    */
   public record Timing(
       Duration refresh, Duration request, Duration maxStaleness, Duration compactionCheck) {
-    /** The time until a client's deadline is divided by this number to obtain the time that is reserved for sending the response. */
-    private static final int RESPONSE_SHARE = 5;
+    /**
+     * The time until a client's deadline is divided by this number to obtain the time that is
+     * reserved for sending the response.
+     */
+    private static final int RESPONSE_TIME_DIVISOR = 5;
 
     /**
-     * Returns the timeout for a broker request that is sent on behalf of a client. The timeout expires before the client's deadline, so that a slow broker fails only its own partitions and not the client's whole request.
+     * Returns the timeout for a broker request that is sent on behalf of a client. The timeout
+     * expires before the client's deadline, so that a slow broker fails only its own partitions and
+     * not the client's whole request.
      */
     Duration brokerTimeout(Cancellation cancellation) {
       Duration remaining = Duration.ofNanos(Math.max(0, cancellation.remainingNanos()));
-      Duration available = remaining.minus(remaining.dividedBy(RESPONSE_SHARE));
+      Duration available = remaining.minus(remaining.dividedBy(RESPONSE_TIME_DIVISOR));
       return available.compareTo(request) < 0 ? available : request;
     }
   }

@@ -35,18 +35,21 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Each read uses a new consumer without a group. Thread-safe.
  */
 final class KafkaRecordReader {
-  /** The maximum number of concurrent reads. This limits memory use, because each consumer decompresses a whole batch, and the uncompressed size of a batch depends only on the producer. */
+  /**
+   * The maximum number of concurrent reads. This limits memory use, because each consumer
+   * decompresses a whole batch, and the uncompressed size of a batch depends only on the producer.
+   */
   private static final int MAX_READERS =
       (int) Math.max(1, Math.min(4, Runtime.getRuntime().maxMemory() >> 28));
 
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final String source;
   private final ClientFactory clients;
   private final Duration timeout;
   private final LongConsumer onBytes;
-  private final Semaphore readers = new Semaphore(MAX_READERS, true);
+  private final Semaphore readPermits = new Semaphore(MAX_READERS, true);
 
   KafkaRecordReader(String source, ClientFactory clients, Duration timeout, LongConsumer onBytes) {
     this.onBytes = onBytes;
@@ -80,14 +83,14 @@ final class KafkaRecordReader {
       KafkaFault fault = KafkaFault.of(e);
       throw failure(fault.reason(), range, fault.message());
     } finally {
-      readers.release();
+      readPermits.release();
     }
   }
 
   private void acquirePermit(Cancellation cancellation) {
     long waitNanos = Math.min(timeout.toNanos(), cancellation.remainingNanos());
     try {
-      if (!readers.tryAcquire(waitNanos, TimeUnit.NANOSECONDS)) {
+      if (!readPermits.tryAcquire(waitNanos, TimeUnit.NANOSECONDS)) {
         throw WhenceException.of(
             ErrorReason.OVERLOADED,
             MAX_READERS + " cluster reads are already in progress; retry later");
@@ -118,11 +121,11 @@ final class KafkaRecordReader {
     long bytes = 0;
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     while (isPositionBelow(consumer, partition, endOffset)) {
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(partition)) {
+      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT).records(partition)) {
         long size = sizeOf(record);
-        if (size > StoredRecord.LARGEST_BYTES) {
+        if (size > StoredRecord.MAX_SIZE_BYTES) {
           if (records.isEmpty()) {
-            throw StoredRecord.tooLarge(record.offset(), size, StoredRecord.LARGEST_BYTES);
+            throw StoredRecord.tooLarge(record.offset(), size, StoredRecord.MAX_SIZE_BYTES);
           }
           return records;
         }
@@ -145,12 +148,13 @@ final class KafkaRecordReader {
   }
 
   /**
-   * Returns whether the consumer's position is below the end offset. Also returns true if the position is not available yet because the consumer is still validating it with the leader.
+   * Returns whether the consumer's position is below the end offset. Also returns true if the
+   * position is not available yet because the consumer is still validating it with the leader.
    */
   private static boolean isPositionBelow(
       KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long endOffset) {
     try {
-      return consumer.position(partition, POLL) < endOffset;
+      return consumer.position(partition, POLL_TIMEOUT) < endOffset;
     } catch (TimeoutException e) {
       return true;
     }

@@ -52,15 +52,15 @@ import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.CatchUp;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
-import io.whence.source.kafka.replica.HeadBoundProber;
 import io.whence.source.kafka.replica.LeaderBounds;
+import io.whence.source.kafka.replica.PrefixBoundProber;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
-import io.whence.source.kafka.write.ChangeWait;
 import io.whence.source.kafka.write.KafkaWriter;
+import io.whence.source.kafka.write.TopicChangeWaiter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -75,18 +75,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the topics of a Kafka cluster from local replicas, which store offsets and timestamps but
- * no keys or values. All local data can be rebuilt from Kafka. In class and method names, to "follow" a partition means to replicate it. Thread-safe.
+ * no keys or values. All local data can be rebuilt from Kafka. In class and method names, to
+ * "follow" a partition means to replicate it. Thread-safe.
  */
 public final class KafkaSource implements LogSource, PreloadSource, AutoCloseable {
   private static final int CHECKPOINT_BYTES = 16 << 20;
 
-  /** The maximum number of warnings to report. An unreachable cluster causes one warning per partition. */
+  /**
+   * The maximum number of warnings to report. An unreachable cluster causes one warning per
+   * partition.
+   */
   private static final int MAX_WARNINGS = 20;
 
   private static final Duration DELETE_DELAY = Duration.ofMinutes(1);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
   private static final Duration START_LOOKUP_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration HEAD_PROBE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration PREFIX_PROBE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(2);
 
   private final String name;
@@ -96,7 +100,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final ClientFactory clients;
   private final KafkaMetadataClient admin;
   private final DownloadLedger downloads = new DownloadLedger(System::nanoTime);
-  private final RecordReads records;
+  private final RecordReads recordReads;
   private final LeaderClient leaders;
   private final LogEndClient logEnds;
   private final SourceTasks tasks;
@@ -108,18 +112,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final TopicFilter filter;
   private final BrokerLimitations limitations;
   private final TopicRefresh refresh;
-  private final MetadataChecks checks;
+  private final MetadataChecks metadataChecks;
 
   private final Compactions compactions;
 
   private final DelayedDeleter deleter;
   private final FollowingHealth health;
   private final Bandwidth bandwidth;
-  private final IndexDemand demand;
+  private final IndexDemand indexDemand;
   private final Indexer indexer;
   private final ServedTopics servedTopics;
   private final DownloadForecast forecast;
-  private final ReportThreads reports;
+  private final ReportThreads reportThreads;
   private final KafkaStatistics statistics;
   private final Optional<OnDemandIndex> onDemand;
   private final @Nullable KafkaWriter writer;
@@ -148,7 +152,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
     this.tasks = newTasks();
     this.bandwidth = newBandwidth();
-    this.demand = newDemand();
+    this.indexDemand = newDemand();
     this.fetchers = startFetchers(processLock == null ? 0 : options.lanes());
     this.configuredStart = startOffsets(options.limits().clamp(options.start()));
     this.earliestStart = startOffsets(new StartPoint.Earliest());
@@ -160,13 +164,13 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         new Compactions(name, topics::partitions, admin, options, bandwidth, downloads);
     this.limitations = new BrokerLimitations(name, topics, fetchers::fetchesByName, compactions);
     this.indexer = newIndexer();
-    this.checks = newChecks();
-    this.servedTopics = new ServedTopics(topics, filter, refresh, resolver, checks);
-    this.records = newRecordReads();
-    this.forecast = new DownloadForecast(name, admin.partitionQueries(), demand, options);
-    this.reports = newReportThreads();
+    this.metadataChecks = newChecks();
+    this.servedTopics = new ServedTopics(topics, filter, refresh, resolver, metadataChecks);
+    this.recordReads = newRecordReads();
+    this.forecast = new DownloadForecast(name, admin.partitionQueries(), indexDemand, options);
+    this.reportThreads = newReportThreads();
     this.statistics = newStatistics();
-    this.onDemand = demand.isOnDemand() ? Optional.of(newIndexControl()) : Optional.empty();
+    this.onDemand = indexDemand.isOnDemand() ? Optional.of(newIndexControl()) : Optional.empty();
     this.writer = options.writable() ? newWriter() : null;
     this.rebalancer = membership.map(this::newRebalancer);
     this.cluster = rebalancer.map(Rebalancer::cluster);
@@ -190,13 +194,14 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         name,
         options.directory(),
         environment(),
-        this::partition,
+        this::createReplica,
         resolver,
-        demand::partitionCount);
+        indexDemand::partitionCount);
   }
 
   private Rebalancer newRebalancer(ClusterOptions membership) {
-    Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
+    Rebalancer.SourceComponents parts =
+        new Rebalancer.SourceComponents(topics, refresh, indexer, indexDemand);
     return new Rebalancer(name, options, clients, membership, parts);
   }
 
@@ -225,7 +230,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         name,
         servedTopics,
         admin,
-        checks,
+        metadataChecks,
         options.timing(),
         bytes -> downloads.add(DownloadPurpose.READ, bytes));
   }
@@ -240,12 +245,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private KafkaStatistics newStatistics() {
     TopicSurvey survey = new TopicSurvey(admin, options.timing().request());
     return new SourceStatistics(
-        topics, demand, downloads, survey, reports, options.resources().clock());
+        topics, indexDemand, downloads, survey, reportThreads, options.resources().clock());
   }
 
   private OnDemandIndex newIndexControl() {
     return new KafkaIndexControl(
-        servedTopics, topics, indexer.onDemand(), forecast, reports, options.directory());
+        servedTopics, topics, indexer.onDemand(), forecast, reportThreads, options.directory());
   }
 
   private void taskFailed(RuntimeException failure) {
@@ -254,7 +259,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private TopicRefresh newRefresh() {
     DeletedTopicCleaner deletedTopics =
-        new DeletedTopicCleaner(options.directory(), admin::ids, options.timing().request());
+        new DeletedTopicCleaner(options.directory(), admin::topicIds, options.timing().request());
     return new TopicRefresh(
         name, options, () -> admin.topics(filter), topics, resolver, deletedTopics);
   }
@@ -264,17 +269,17 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         new MetadataChecks(
             topics,
             admin::topics,
-            topic -> refresh.isListed() && filter.accepts(topic),
+            topic -> refresh.isInitialized() && filter.accepts(topic),
             resolver::lookUpOffsets,
             options.timing().request(),
             options.resources().threads());
-    clients.observeTopics(created::observed);
+    clients.observeTopics(created::onTopicMetadata);
     return created;
   }
 
   private KafkaWriter newWriter() {
     Duration request = options.timing().request();
-    Duration total = request.multipliedBy(KafkaWriter.ATTEMPTS);
+    Duration total = request.multipliedBy(KafkaWriter.WRITE_TIMEOUT_MULTIPLIER);
     BatchProducer producer =
         new BatchProducer(name, clients, request, total, options.resources().threads());
     return new KafkaWriter(
@@ -282,10 +287,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private Indexer newIndexer() {
-    BackfillPlanner planner = new BackfillPlanner(demand, admin, options.timing().request());
+    BackfillPlanner planner = new BackfillPlanner(indexDemand, admin, options.timing().request());
     return new Indexer(
         name,
-        demand,
+        indexDemand,
         topics,
         new Backfills(
             planner,
@@ -305,9 +310,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return ReplicaFetcher.start(
         name + suffix,
         clients,
-        FetchLimits.configured(options.client(), options.timing().request()),
+        FetchLimits.fromClientSettings(options.client(), options.timing().request()),
         options.resources().threads(),
-        downloads.counting(purpose, options.resources().events()));
+        downloads.countingListener(purpose, options.resources().events()));
   }
 
   private StartOffsets startOffsets(StartPoint point) {
@@ -325,8 +330,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         options.resources().memory());
   }
 
-  /** Creates the replica for an opened log. If the source indexes all topics from startup, a partition that was created after the first topic listing is replicated from its earliest offset, regardless of the configured start point. */
-  private FollowedPartition partition(TopicId id, FollowedLog log) {
+  /**
+   * Creates the replica for an opened log. If the source indexes all topics from startup, a
+   * partition that was created after the first topic listing is replicated from its earliest
+   * offset, regardless of the configured start point.
+   */
+  private FollowedPartition createReplica(TopicId id, FollowedLog log) {
     boolean usesConfiguredStart =
         !options.start().isEager() || topics.wasInFirstListing(id, log.partition().partition());
     boolean hasRateLimit = options.limits().bytesPerSecond().isPresent();
@@ -377,7 +386,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       KafkaSource source = new KafkaSource(name, options, membership, eventIndex, null);
       source.rebalancer.ifPresent(Rebalancer::start);
       source.refresh.start();
-      source.checks.start();
+      source.metadataChecks.start();
       return source;
     }
     Files.createDirectories(options.directory());
@@ -397,27 +406,29 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private void start() {
     KafkaEvents events = options.resources().events();
-    HeadBoundProber prefixProber =
-        new HeadBoundProber(admin, topics::partitions, tasks, options.timing().request());
+    PrefixBoundProber prefixProber =
+        new PrefixBoundProber(admin, topics::partitions, tasks, options.timing().request());
     ReplicationProgressReporter progress =
         new ReplicationProgressReporter(name, topics::supportedPartitions, events);
     CorruptionRepair repair = new CorruptionRepair(name, topics::partitions, fetchers, events);
     indexer.start();
     rebalancer.ifPresent(Rebalancer::start);
     refresh.start();
-    checks.start();
-    tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, progress::report);
-    tasks.every(START_LOOKUP_INTERVAL, START_LOOKUP_INTERVAL, resolver::lookUpOffsets);
+    metadataChecks.start();
+    tasks.scheduleWithFixedDelay(REPORT_INTERVAL, REPORT_INTERVAL, progress::report);
+    tasks.scheduleWithFixedDelay(
+        START_LOOKUP_INTERVAL, START_LOOKUP_INTERVAL, resolver::lookUpOffsets);
     // The prober uses ListOffsets, which searches record timestamps and not event times.
     if (eventTime.isEmpty()) {
-      tasks.every(HEAD_PROBE_INTERVAL, HEAD_PROBE_INTERVAL, prefixProber::check);
+      tasks.scheduleWithFixedDelay(
+          PREFIX_PROBE_INTERVAL, PREFIX_PROBE_INTERVAL, prefixProber::check);
     }
-    tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
-    tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);
-    tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, limitations::log);
+    tasks.scheduleWithFixedDelay(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
+    tasks.scheduleWithFixedDelay(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);
+    tasks.scheduleWithFixedDelay(REPORT_INTERVAL, REPORT_INTERVAL, limitations::log);
     compactions.start();
-    forecast.announceAfter(
-        rebalancer.map(Rebalancer::firstPlacement).orElseGet(refresh::firstListing),
+    forecast.reportEstimateAfter(
+        rebalancer.map(Rebalancer::firstPlacement).orElseGet(refresh::initialization),
         topics::partitions);
   }
 
@@ -431,7 +442,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   /**
-   * Returns the factory for creating further clients of this Kafka cluster. All clients from this factory share the broker addresses that have been discovered so far.
+   * Returns the factory for creating further clients of this Kafka cluster. All clients from this
+   * factory share the broker addresses that have been discovered so far.
    */
   public ClientFactory clients() {
     return clients;
@@ -459,9 +471,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public boolean isReady() {
     if (rebalancer.isPresent()) {
-      return rebalancer.get().isPlaced();
+      return rebalancer.get().hasAppliedPlacement();
     }
-    return refresh.isListed()
+    return refresh.isInitialized()
         && (!options.start().isEager()
             || topics.partitions().stream().allMatch(p -> p.isCaughtUp() || p.fault().isPresent()));
   }
@@ -471,12 +483,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     if (rebalancer.isPresent()) {
       return rebalancer.get().health(health);
     }
-    if (refresh.isListed() && !options.start().isEager()) {
-      return health.withOptionalIndex(
+    if (refresh.isInitialized() && !options.start().isEager()) {
+      return health.evaluateWithBrokerFallback(
           refresh.isReachable(), refresh.problem(), topics.supportedPartitions());
     }
     return health.evaluate(
-        refresh.hasMetadata(), refresh.isListed(), refresh.problem(), topics.supportedPartitions());
+        refresh.hasMetadata(),
+        refresh.isInitialized(),
+        refresh.problem(),
+        topics.supportedPartitions());
   }
 
   /** Returns whether the topics were listed since startup. Their replicas may not be open yet. */
@@ -490,7 +505,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     rebalancer.flatMap(Rebalancer::warning).ifPresent(warnings::add);
     forecast.startupWarning(indexer::isComplete).ifPresent(warnings::add);
     warnings.addAll(limitations.warnings());
-    if (eventIndex.isPresent() && refresh.isListed()) {
+    if (eventIndex.isPresent() && refresh.isInitialized()) {
       warnings.addAll(eventIndex.get().warnings(topics.all().keySet()));
     }
     for (FollowedPartition partition : topics.supportedPartitions()) {
@@ -522,7 +537,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public List<TopicInfo> topics() {
-    refresh.requireListed();
+    refresh.requireInitialized();
     return topics.all().values().stream().map(FollowedTopic::info).toList();
   }
 
@@ -535,7 +550,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public Uni<Map<String, WhenceException>> checkTopics(
       Collection<String> names, MetadataCheck check, BrokerWait wait) {
-    return checks.check(
+    return metadataChecks.check(
         names, check, options.timing().brokerTimeout(wait.cancellation()).dividedBy(2), wait);
   }
 
@@ -569,7 +584,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public void checkTopicSoon(String topic) {
-    checks.checkSoon(topic);
+    metadataChecks.checkSoon(topic);
   }
 
   @Override
@@ -578,13 +593,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
-  public PartitionLogs logsOrBounds(
+  public PartitionLogs logsForDescribe(
       String topic, List<Integer> partitions, Cancellation cancellation) {
     FollowedTopic replicatedTopic = requireTopic(topic);
-    // Do not request offsets for partitions whose replica is failing. Queries of those partitions fail with the error of the replica.
+    // Do not request offsets for partitions whose replica is failing. Queries of those partitions
+    // fail with the error of the replica.
     List<Integer> healthy =
         partitions.stream()
-            .filter(n -> !replicatedTopic.isFailing(n) || replicatedTopic.partition(n).isUnsupported())
+            .filter(
+                n -> !replicatedTopic.isFailing(n) || replicatedTopic.partition(n).isUnsupported())
             .toList();
     return LeaderBounds.list(
         admin,
@@ -596,7 +613,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public void requestIndex(String topic, long fromMs) {
-    topics.find(topic).ifPresent(replicatedTopic -> indexer.onDemand().queries().request(replicatedTopic, fromMs));
+    topics
+        .find(topic)
+        .ifPresent(
+            replicatedTopic -> indexer.onDemand().queries().request(replicatedTopic, fromMs));
   }
 
   @Override
@@ -604,7 +624,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     if (onDemand.isPresent()) {
       topics
           .find(topic)
-          .ifPresent(replicatedTopic -> indexer.onDemand().queries().recordQuery(replicatedTopic, localOnly));
+          .ifPresent(
+              replicatedTopic ->
+                  indexer.onDemand().queries().recordQuery(replicatedTopic, localOnly));
     }
   }
 
@@ -613,7 +635,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return onDemand.isPresent()
         && topics
             .find(topic)
-            .filter(replicatedTopic -> indexer.onDemand().queries().countMiss(replicatedTopic, fromMs))
+            .filter(
+                replicatedTopic -> indexer.onDemand().queries().countMiss(replicatedTopic, fromMs))
             .isPresent();
   }
 
@@ -629,14 +652,14 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public boolean indexesOnDemand(long fromMs) {
-    return demand.extendsTo(fromMs);
+    return indexDemand.canExtendTo(fromMs);
   }
 
   @Override
   public boolean isBackfillBlocked(TopicPartition partition) {
     return topicOf(partition)
-        .filter(topic -> topic.hosts(partition.partition()))
-        .map(topic -> indexer.isBlocked(topic.partition(partition.partition())))
+        .filter(topic -> topic.hasReplica(partition.partition()))
+        .map(topic -> indexer.isBackfillBlocked(topic.partition(partition.partition())))
         .orElse(false);
   }
 
@@ -651,18 +674,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public LogSnapshot snapshotForRead(TopicPartition partition, Cancellation cancellation) {
-    return records.snapshot(partition, cancellation);
+    return recordReads.snapshot(partition, cancellation);
   }
 
   @Override
   public RecordScan scan(
       List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
-    return records.scan(ranges, isolation, cancellation);
+    return recordReads.scan(ranges, isolation, cancellation);
   }
 
   @Override
   public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    return records.read(log, range, cancellation);
+    return recordReads.read(log, range, cancellation);
   }
 
   @Override
@@ -672,7 +695,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public void awaitChange(TopicChange change, Duration timeout) {
-    ChangeWait.await(servedTopics, change, Deadline.in(timeout));
+    TopicChangeWaiter.await(servedTopics, change, Deadline.in(timeout));
   }
 
   @Override
@@ -686,12 +709,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     CatchUp catchUp =
         new CatchUp(
             logEnds::submit, admin, options.timing().brokerTimeout(wait.cancellation()), wait);
-    PartitionsByTopic.of(partitions).forEachTopic((topic, numbers) -> add(catchUp, topic, numbers));
+    PartitionsByTopic.of(partitions)
+        .forEachTopic((topic, numbers) -> addToCatchUp(catchUp, topic, numbers));
     return catchUp.confirm();
   }
 
-  private void add(CatchUp catchUp, String topic, int[] partitions) {
-    // A replica that moves to another node is first added to the released replicas and then removed from its topic. Reading the topic before the released replicas therefore ensures that the replica is found in at least one of them.
+  private void addToCatchUp(CatchUp catchUp, String topic, int[] partitions) {
+    // A replica that moves to another node is first added to the released replicas and then removed
+    // from its topic. Reading the topic before the released replicas therefore ensures that the
+    // replica is found in at least one of them.
     Optional<FollowedTopic> replicatedTopic = topics.find(topic);
     IntStream.Builder unreleased = topics.hasReleased() ? IntStream.builder() : null;
     for (int i = 0; unreleased != null && i < partitions.length; i++) {
@@ -701,7 +727,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
           .ifPresentOrElse(catchUp::add, () -> unreleased.add(partition));
     }
     replicatedTopic.ifPresent(
-        replicas -> catchUp.add(replicas, unreleased == null ? partitions : unreleased.build().toArray()));
+        replicas ->
+            catchUp.add(replicas, unreleased == null ? partitions : unreleased.build().toArray()));
   }
 
   @Override
@@ -738,9 +765,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   public void close() throws IOException {
     // Stop the topic refresh first, so that it does not report failures caused by the shutdown.
     refresh.stop();
-    checks.stop();
+    metadataChecks.stop();
     indexer.stop();
-    reports.close();
+    reportThreads.close();
     rebalancer.ifPresent(Rebalancer::stop);
     admin.close(); // Fails the pending calls, which unblocks their threads.
     boolean isClosed = true;
@@ -752,17 +779,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       logEnds.close();
       compactions.close();
       refresh.close();
-      checks.close();
+      metadataChecks.close();
       boolean indexerStopped = indexer.awaitStop();
       boolean rebalancerStopped = rebalancer.map(Rebalancer::awaitStop).orElse(true);
       resolver.close();
       fetchers.close();
       isClosed = topics.close(options.resources().threads()) && indexerStopped && rebalancerStopped;
       // A running thread may be opening a log that is not in the cache yet.
-      isClosed &= refresh.hasEnded() && checks.hasEnded();
+      isClosed &= refresh.hasEnded() && metadataChecks.hasEnded();
       deleter.deletePending();
     } finally {
-      // If a thread may still be using the files, keep the directory locked until the process exits.
+      // If a thread may still be using the files, keep the directory locked until the process
+      // exits.
       if (isClosed && processLock != null) {
         processLock.close();
       }

@@ -45,10 +45,16 @@ import org.jspecify.annotations.Nullable;
  * Directories are named by topic ID, so a recreated topic never mixes with its predecessor. Changes
  * are synchronized, and readers take no lock.
  *
- * <p>A <em>listing</em> is the list of all topics, which is requested from Kafka periodically. A replica is <em>released</em> when its partition moves to another Whence node or its index is dropped. A released replica stays open briefly, so that running requests can finish. To <em>follow</em> a partition means to replicate it.
+ * <p>A <em>listing</em> is the list of all topics, which is requested from Kafka periodically. A
+ * replica is <em>released</em> when its partition moves to another Whence node or its index is
+ * dropped. A released replica stays open briefly, so that running requests can finish. To
+ * <em>follow</em> a partition means to replicate it.
  */
 final class KafkaTopicCache implements Indexer.Topics {
-  /** The number of consecutive listings that must omit a topic before the topic is closed. A single listing may come from a broker with stale metadata. */
+  /**
+   * The number of consecutive listings that must omit a topic before the topic is closed. A single
+   * listing may come from a broker with stale metadata.
+   */
   private static final int ABSENCES_UNTIL_CLOSED = 2;
 
   private static final String OPEN = "open the local replica";
@@ -56,7 +62,9 @@ final class KafkaTopicCache implements Indexer.Topics {
   private static final int CLOSING_THREADS = 8;
 
   /**
-   * How long the old ID of a deleted or recreated topic is ignored in metadata responses. Brokers have updated their metadata well within this time. The ID is not ignored forever, in case the topic was wrongly considered deleted.
+   * How long the old ID of a deleted or recreated topic is ignored in metadata responses. Brokers
+   * have updated their metadata well within this time. The ID is not ignored forever, in case the
+   * topic was wrongly considered deleted.
    */
   private static final Duration RETIRED_ID_TTL = Duration.ofMinutes(2);
 
@@ -67,7 +75,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   private final LogEnvironment environment;
   private final ReplicaFactory replicaFactory;
   private final Follower follower;
-  private final Map<String, Integer> absences = new TreeMap<>();
+  private final Map<String, Integer> absenceCounts = new TreeMap<>();
   private final ToIntBiFunction<String, TopicId> indexedPartitionCount;
 
   /** The IDs of recently deleted or recreated topics, which stale metadata must not restore. */
@@ -84,7 +92,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   private volatile Map<String, WhenceException> failures = Map.of();
 
   /** The partition count of each topic in the first listing, or null until that listing arrives. */
-  private volatile @Nullable Map<TopicId, Integer> initialCounts;
+  private volatile @Nullable Map<TopicId, Integer> initialPartitionCounts;
 
   /** Decides which partitions this node hosts. */
   @FunctionalInterface
@@ -99,7 +107,8 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /**
-   * @param indexedPartitionCount returns how many of a topic's partitions are indexed. A result of n means that partitions 0 to n - 1 need replicas.
+   * @param indexedPartitionCount returns how many of a topic's partitions are indexed. A result of
+   *     n means that partitions 0 to n - 1 need replicas.
    */
   KafkaTopicCache(
       String source,
@@ -128,7 +137,8 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   @Override
-  public synchronized void index(String name, BooleanSupplier isShuttingDown) throws IOException {
+  public synchronized void updateReplicas(String name, BooleanSupplier isShuttingDown)
+      throws IOException {
     FollowedTopic cached = topics.get(name);
     if (cached != null) {
       reconcile(name, new KafkaMetadataClient.Topic(cached.id(), cached.count()), isShuttingDown);
@@ -141,7 +151,7 @@ final class KafkaTopicCache implements Indexer.Topics {
       return; // A rebalance has just restarted the index.
     }
     released.closeTopic(id);
-    for (int number : ReplicaDirectories.stored(directory, id, name)) {
+    for (int number : ReplicaDirectories.storedPartitions(directory, id, name)) {
       ReplicaDirectories.delete(directory, id, new TopicPartition(name, number));
     }
     ReplicaDirectories.delete(directory, id);
@@ -161,7 +171,11 @@ final class KafkaTopicCache implements Indexer.Topics {
     Map<String, WhenceException> topicFailures = new TreeMap<>(failures);
     for (FollowedTopic topic : topics.values()) {
       runAndRecordFailure(
-          topicFailures, topic.name(), topic.id(), OPEN, () -> index(topic.name(), isShuttingDown));
+          topicFailures,
+          topic.name(),
+          topic.id(),
+          OPEN,
+          () -> updateReplicas(topic.name(), isShuttingDown));
     }
     failures = Collections.unmodifiableMap(topicFailures);
   }
@@ -187,10 +201,12 @@ final class KafkaTopicCache implements Indexer.Topics {
   synchronized void deleteUnassigned(BooleanSupplier isShuttingDown) throws IOException {
     FirstFailure deleteFailures = new FirstFailure();
     for (FollowedTopic topic : topics.values()) {
-      for (int number : ReplicaDirectories.stored(directory, topic.id(), topic.name())) {
+      for (int number : ReplicaDirectories.storedPartitions(directory, topic.id(), topic.name())) {
         TopicPartition partition = new TopicPartition(topic.name(), number);
-        boolean isOpen = topic.hosts(number) || released.find(partition).isPresent();
-        if (!isOpen && roles.of(topic.id(), number) == Role.NONE && !isShuttingDown.getAsBoolean()) {
+        boolean isOpen = topic.hasReplica(number) || released.find(partition).isPresent();
+        if (!isOpen
+            && roles.of(topic.id(), number) == Role.NONE
+            && !isShuttingDown.getAsBoolean()) {
           deleteFailures.run(() -> ReplicaDirectories.delete(directory, topic.id(), partition));
         }
       }
@@ -203,14 +219,17 @@ final class KafkaTopicCache implements Indexer.Topics {
     return topics.values().stream().flatMap(topic -> topic.partitions().stream()).toList();
   }
 
-  /** Returns all replicas except those of partitions that Whence is unable to replicate. Queries of such partitions are served from the brokers. */
+  /**
+   * Returns all replicas except those of partitions that Whence is unable to replicate. Queries of
+   * such partitions are served from the brokers.
+   */
   List<FollowedPartition> supportedPartitions() {
     return partitions().stream().filter(replica -> !replica.isUnsupported()).toList();
   }
 
   /** Returns whether a partition was in the first listing. */
   boolean wasInFirstListing(TopicId topic, int partition) {
-    Map<TopicId, Integer> counts = initialCounts;
+    Map<TopicId, Integer> counts = initialPartitionCounts;
     return counts == null || partition < counts.getOrDefault(topic, 0);
   }
 
@@ -220,11 +239,12 @@ final class KafkaTopicCache implements Indexer.Topics {
    *
    * @param isShuttingDown checked before each log is opened, to abort at shutdown
    */
-  synchronized void update(Map<String, KafkaMetadataClient.Topic> listing, BooleanSupplier isShuttingDown) {
-    if (initialCounts == null) {
+  synchronized void update(
+      Map<String, KafkaMetadataClient.Topic> listing, BooleanSupplier isShuttingDown) {
+    if (initialPartitionCounts == null) {
       Map<TopicId, Integer> counts = new HashMap<>();
       listing.values().forEach(topic -> counts.put(topic.id(), topic.partitionCount()));
-      initialCounts = Map.copyOf(counts);
+      initialPartitionCounts = Map.copyOf(counts);
     }
     Map<String, WhenceException> newFailures = new TreeMap<>();
     for (FollowedTopic topic : topics.values()) {
@@ -252,7 +272,8 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Starts replicating a new, recreated or repartitioned topic without waiting for the next
    * listing.
    */
-  synchronized void update(String name, KafkaMetadataClient.Topic topic, BooleanSupplier isShuttingDown) {
+  synchronized void update(
+      String name, KafkaMetadataClient.Topic topic, BooleanSupplier isShuttingDown) {
     Map<String, WhenceException> topicFailures = new TreeMap<>(failures);
     topicFailures.remove(name);
     update(topicFailures, name, topic, isShuttingDown);
@@ -263,7 +284,7 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Removes a deleted topic without waiting for the next {@link #update}. {@link
    * DeletedTopicCleaner} removes any remaining files.
    */
-  synchronized void deleted(String name, TopicId id) {
+  synchronized void removeDeletedTopic(String name, TopicId id) {
     retire(id);
     FollowedTopic topic = topics.get(name);
     if (topic != null && topic.id().equals(id)) {
@@ -275,7 +296,10 @@ final class KafkaTopicCache implements Indexer.Topics {
     }
   }
 
-  /** Applies the metadata of one topic. A recreated topic replaces the old topic atomically, so that watchers of the old topic find the new topic when they are notified. */
+  /**
+   * Applies the metadata of one topic. A recreated topic replaces the old topic atomically, so that
+   * watchers of the old topic find the new topic when they are notified.
+   */
   private void update(
       Map<String, WhenceException> topicFailures,
       String name,
@@ -284,7 +308,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     if (isRetired(metadata.id())) {
       return;
     }
-    absences.remove(name);
+    absenceCounts.remove(name);
     FollowedTopic cached = topics.get(name);
     FollowedTopic old = cached == null || cached.id().equals(metadata.id()) ? null : cached;
     if (old != null) {
@@ -293,7 +317,8 @@ final class KafkaTopicCache implements Indexer.Topics {
     } else if (cached != null && cached.count() >= metadata.partitionCount()) {
       cached.status().confirm(metadata.asOfNanos());
     }
-    runAndRecordFailure(topicFailures, name, metadata.id(), OPEN, () -> reconcile(name, metadata, isShuttingDown));
+    runAndRecordFailure(
+        topicFailures, name, metadata.id(), OPEN, () -> reconcile(name, metadata, isShuttingDown));
     if (old != null) {
       if (topicFailures.containsKey(name)) {
         publish(name, null);
@@ -314,7 +339,8 @@ final class KafkaTopicCache implements Indexer.Topics {
       topicFailures.putIfAbsent(topic, e);
     } catch (IOException | RuntimeException e) {
       Path path = directory.resolve(id.toString());
-      topicFailures.putIfAbsent(topic, StorageFailures.of(e, action + " (topic '" + topic + "')", path));
+      topicFailures.putIfAbsent(
+          topic, StorageFailures.of(e, action + " (topic '" + topic + "')", path));
     }
   }
 
@@ -333,9 +359,10 @@ final class KafkaTopicCache implements Indexer.Topics {
 
   /** Counts a listing that omits the topic, and returns whether the topic should now be closed. */
   private boolean recordAbsence(String name) {
-    boolean isAbsenceConfirmed = absences.merge(name, 1, Integer::sum) >= ABSENCES_UNTIL_CLOSED;
+    boolean isAbsenceConfirmed =
+        absenceCounts.merge(name, 1, Integer::sum) >= ABSENCES_UNTIL_CLOSED;
     if (isAbsenceConfirmed) {
-      absences.remove(name);
+      absenceCounts.remove(name);
     }
     return isAbsenceConfirmed;
   }
@@ -344,7 +371,8 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Publishes a topic with the replicas that this node should host. On failure, the previous
    * replicas stay published.
    */
-  private void reconcile(String name, KafkaMetadataClient.Topic metadata, BooleanSupplier isShuttingDown)
+  private void reconcile(
+      String name, KafkaMetadataClient.Topic metadata, BooleanSupplier isShuttingDown)
       throws IOException {
     FollowedTopic empty = new FollowedTopic(source, name, metadata.id(), 0, List.of());
     FollowedTopic previous = topics.getOrDefault(name, empty);
@@ -364,12 +392,12 @@ final class KafkaTopicCache implements Indexer.Topics {
             replica -> (indexedCount > 0 && isNeeded(replica) ? hosted : dropped).add(replica));
     List<TopicPartition> missing = new ArrayList<>();
     IntStream.range(0, indexedCount)
-        .filter(number -> !cached.hosts(number) && owns(metadata.id(), number))
+        .filter(number -> !cached.hasReplica(number) && owns(metadata.id(), number))
         .mapToObj(number -> new TopicPartition(name, number))
         .forEach(
             added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
     hosted.addAll(
-        openAndFollow(
+        openAndStartReplication(
             missing, metadata.id(), recreated ? previous.partitions() : List.of(), isShuttingDown));
     hosted.forEach(released::remove);
     dropped.forEach(released::add);
@@ -387,8 +415,11 @@ final class KafkaTopicCache implements Indexer.Topics {
     return role == Role.OWNER || (role == Role.STANDBY && replica.isCaughtUp());
   }
 
-  /** Opens a replica for each partition and starts fetching. If any replica fails to open, the replicas opened so far are closed again. */
-  private List<FollowedPartition> openAndFollow(
+  /**
+   * Opens a replica for each partition and starts fetching. If any replica fails to open, the
+   * replicas opened so far are closed again.
+   */
+  private List<FollowedPartition> openAndStartReplication(
       List<TopicPartition> partitions,
       TopicId id,
       List<FollowedPartition> replaced,
@@ -402,7 +433,8 @@ final class KafkaTopicCache implements Indexer.Topics {
         }
         added.add(open(partition, id));
       }
-      // Stop the old topic's replicas first, because a fetcher cannot have two partitions with the same topic name and partition number.
+      // Stop the old topic's replicas first, because a fetcher cannot have two partitions with the
+      // same topic name and partition number.
       replaced.forEach(follower::unfollow);
       added.forEach(follower::follow);
       return added;

@@ -34,8 +34,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the metadata of queried topics current between the periodic listings of {@link
- * TopicRefresh}. A <em>check</em> compares a cached topic with the result of DescribeTopics. Client requests queue checks, and one thread sends a single DescribeTopics request for all queued topics, so concurrent clients share a round trip. A client request never reuses a DescribeTopics request
- * that is already in flight, because the response could miss changes made just before the client request arrived.
+ * TopicRefresh}. A <em>check</em> compares a cached topic with the result of DescribeTopics. Client
+ * requests queue checks, and one thread sends a single DescribeTopics request for all queued
+ * topics, so concurrent clients share a round trip. A client request never reuses a DescribeTopics
+ * request that is already in flight, because the response could miss changes made just before the
+ * client request arrived.
  *
  * <p>A second thread applies changes, because opening a large topic's replicas must not delay the
  * checks of other topics.
@@ -52,14 +55,15 @@ final class MetadataChecks implements AutoCloseable {
   /** The minimum interval between DescribeTopics requests that no client request is waiting for. */
   private static final long BACKGROUND_SPACING_MS = 20;
 
-  private static final long FAULT_SCAN_MS = 1_000;
+  private static final long FAULT_SCAN_INTERVAL_MS = 1_000;
   private static final long IDLE = Long.MIN_VALUE;
 
   /** The maximum time that a client request waits for an optional check. */
   private static final Duration OPTIONAL_WAIT = Duration.ofSeconds(1);
 
   /**
-   * The maximum number of topics per second that are checked although they are not in the cache. The limit is needed because clients can request any number of nonexistent topics.
+   * The maximum number of topics per second that are checked although they are not in the cache.
+   * The limit is needed because clients can request any number of nonexistent topics.
    */
   private static final int MAX_UNKNOWN_TOPICS = 256;
 
@@ -71,17 +75,21 @@ final class MetadataChecks implements AutoCloseable {
   private final BackgroundTask task;
   private final BackgroundTask updater;
   private final Map<String, Change> changes = new ConcurrentHashMap<>();
-  private final Map<String, CompletableFuture<Void>> queued = new ConcurrentHashMap<>();
-  private final Set<String> recentlyUnknown = ConcurrentHashMap.newKeySet();
+  private final Map<String, CompletableFuture<Void>> queuedChecks = new ConcurrentHashMap<>();
+  private final Set<String> recentUnknownTopics = ConcurrentHashMap.newKeySet();
 
-  /** Released when a client request starts waiting for a check, so that the next DescribeTopics request is sent without delay. */
-  private final Semaphore waiters = new Semaphore(0);
+  /**
+   * Released when a client request starts waiting for a check, so that the next DescribeTopics
+   * request is sent without delay.
+   */
+  private final Semaphore clientWaitingSignal = new Semaphore(0);
 
   /** When the in-flight DescribeTopics request was sent, or {@link #IDLE}. */
   private volatile long sentNanos = IDLE;
 
   /**
-   * Topic metadata that differs from the cached topic, together with the checks to complete after the cache has been updated.
+   * Topic metadata that differs from the cached topic, together with the checks to complete after
+   * the cache has been updated.
    */
   private record Change(KafkaMetadataClient.Topic topic, List<CompletableFuture<Void>> checks) {
     Change merge(Change newer) {
@@ -99,7 +107,8 @@ final class MetadataChecks implements AutoCloseable {
 
   /**
    * @param discoverable whether a topic that is not in the cache should be looked up in Kafka
-   * @param onChange called after a change has been applied to the cache, which may have opened new replicas
+   * @param onChange called after a change has been applied to the cache, which may have opened new
+   *     replicas
    */
   MetadataChecks(
       KafkaTopicCache topics,
@@ -122,8 +131,11 @@ final class MetadataChecks implements AutoCloseable {
     updater.start();
   }
 
-  /** Called when a client queries a topic. Queues a check if the cached metadata is old or has been invalidated. */
-  void queried(FollowedTopic topic) {
+  /**
+   * Called when a client queries a topic. Queues a check if the cached metadata is old or has been
+   * invalidated.
+   */
+  void onTopicQueried(FollowedTopic topic) {
     if (topic.invalidation() != null || topic.status().ageMs(System.nanoTime()) >= INTERVAL_MS) {
       checkSoon(topic.name());
     }
@@ -131,21 +143,23 @@ final class MetadataChecks implements AutoCloseable {
 
   /** Queues a check that runs in the background, without waiting for the result. */
   void checkSoon(String name) {
-    if (!queued.containsKey(name) && (topics.find(name).isPresent() || admitUnknown(name))) {
+    if (!queuedChecks.containsKey(name)
+        && (topics.find(name).isPresent() || tryAdmitUnknownTopic(name))) {
       var unused = queue(name);
     }
   }
 
-  private boolean admitUnknown(String name) {
-    return recentlyUnknown.size() < MAX_UNKNOWN_TOPICS
+  private boolean tryAdmitUnknownTopic(String name) {
+    return recentUnknownTopics.size() < MAX_UNKNOWN_TOPICS
         && discoverable.test(name)
-        && recentlyUnknown.add(name);
+        && recentUnknownTopics.add(name);
   }
 
   /**
-   * Called with the topic metadata that any Kafka response contained. If the topic ID shows that the topic was recreated, the old topic immediately stops being served.
+   * Called with the topic metadata that any Kafka response contained. If the topic ID shows that
+   * the topic was recreated, the old topic immediately stops being served.
    */
-  void observed(String name, TopicId id, int partitionCount) {
+  void onTopicMetadata(String name, TopicId id, int partitionCount) {
     FollowedTopic cached = topics.find(name).orElse(null);
     if (invalidateIfRecreated(cached, id)
         || (cached != null && cached.id().equals(id) && partitionCount > cached.count())) {
@@ -176,7 +190,10 @@ final class MetadataChecks implements AutoCloseable {
         .recoverWithItem(overload -> Maps.toMap(due, name -> (WhenceException) overload));
   }
 
-  /** Returns whether Kafka is responding too slowly for a client request to wait for an optional check. */
+  /**
+   * Returns whether Kafka is responding too slowly for a client request to wait for an optional
+   * check.
+   */
   private boolean isStalled() {
     long sent = sentNanos;
     return sent != IDLE && System.nanoTime() - sent > OPTIONAL_WAIT.toNanos();
@@ -187,7 +204,7 @@ final class MetadataChecks implements AutoCloseable {
     if (cached == null) {
       return (check.maxAgeMs() == 0 || check.required())
           ? discoverable.test(name)
-          : admitUnknown(name);
+          : tryAdmitUnknownTopic(name);
     }
     long ageMs = cached.status().ageMs(System.nanoTime());
     if (check.maxAgeMs() == 0 || ageMs > check.maxAgeMs() || cached.invalidation() != null) {
@@ -201,12 +218,13 @@ final class MetadataChecks implements AutoCloseable {
 
   private Map<String, CompletableFuture<Void>> queueNow(List<String> names) {
     Map<String, CompletableFuture<Void>> checks = Maps.toMap(names, this::queue);
-    waiters.release();
+    clientWaitingSignal.release();
     return checks;
   }
 
   private CompletableFuture<Void> queue(String name) {
-    CompletableFuture<Void> check = queued.computeIfAbsent(name, key -> new CompletableFuture<>());
+    CompletableFuture<Void> check =
+        queuedChecks.computeIfAbsent(name, key -> new CompletableFuture<>());
     task.wakeUp();
     return check;
   }
@@ -255,17 +273,18 @@ final class MetadataChecks implements AutoCloseable {
 
   private void run() throws InterruptedException {
     long scannedNanos = System.nanoTime();
-    while (task.pause(Duration.ofMillis(FAULT_SCAN_MS))) {
+    while (task.pause(Duration.ofMillis(FAULT_SCAN_INTERVAL_MS))) {
 
-      if (System.nanoTime() - scannedNanos >= TimeUnit.MILLISECONDS.toNanos(FAULT_SCAN_MS)) {
+      if (System.nanoTime() - scannedNanos
+          >= TimeUnit.MILLISECONDS.toNanos(FAULT_SCAN_INTERVAL_MS)) {
         scannedNanos = System.nanoTime();
-        recentlyUnknown.clear();
+        recentUnknownTopics.clear();
         queueFailingTopics();
       }
 
-      waiters.drainPermits();
+      clientWaitingSignal.drainPermits();
       checkQueued();
-      var unused = waiters.tryAcquire(BACKGROUND_SPACING_MS, TimeUnit.MILLISECONDS);
+      var unused = clientWaitingSignal.tryAcquire(BACKGROUND_SPACING_MS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -289,7 +308,7 @@ final class MetadataChecks implements AutoCloseable {
 
   private void checkQueued() throws InterruptedException {
     Map<String, CompletableFuture<Void>> checks = new HashMap<>();
-    queued.keySet().forEach(name -> checks.computeIfAbsent(name, queued::remove));
+    queuedChecks.keySet().forEach(name -> checks.computeIfAbsent(name, queuedChecks::remove));
     if (checks.isEmpty()) {
       return;
     }
@@ -333,7 +352,8 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * Invalidates a cached topic that Kafka reported as nonexistent. The replicas are kept until the topic is also missing from the periodic topic listing.
+   * Invalidates a cached topic that Kafka reported as nonexistent. The replicas are kept until the
+   * topic is also missing from the periodic topic listing.
    */
   private void handleMissing(String name, CompletableFuture<Void> check) {
     long now = System.nanoTime();
@@ -366,7 +386,8 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * Applies a change to the cache. If a newer change to the same topic arrives in the meantime, the newer change stays queued and is applied next.
+   * Applies a change to the cache. If a newer change to the same topic arrives in the meantime, the
+   * newer change stays queued and is applied next.
    */
   private void apply(String name, Change change) {
     RuntimeException failure;
@@ -385,7 +406,7 @@ final class MetadataChecks implements AutoCloseable {
 
   /** Returns whether both threads have ended, which guarantees that no more logs will be opened. */
   boolean hasEnded() {
-    return task.hasEnded() && updater.hasEnded();
+    return task.hasTerminated() && updater.hasTerminated();
   }
 
   void stop() {

@@ -52,10 +52,10 @@ final class PartitionAdminQueries {
   /**
    * The cleanup policies of topics. A topic that does not exist is in neither map.
    *
-   * @param compacts whether each topic is compacted
+   * @param compactedByTopic whether each topic is compacted
    * @param failures why the policy of a topic could not be read
    */
-  record Policies(Map<String, Boolean> compacts, Map<String, String> failures) {}
+  record Policies(Map<String, Boolean> compactedByTopic, Map<String, String> failures) {}
 
   Policies policies(Collection<String> topics) throws InterruptedException {
     if (topics.isEmpty()) {
@@ -98,11 +98,11 @@ final class PartitionAdminQueries {
    *
    * @param failure why DescribeLogDirs failed on a leader; null if all leaders responded
    */
-  record Sizes(Map<TopicPartition, LeaderSize> known, @Nullable String failure) {}
+  record Sizes(Map<TopicPartition, LeaderSize> byPartition, @Nullable String failure) {}
 
   Map<TopicPartition, LeaderSize> sizes(Collection<TopicPartition> partitions)
       throws InterruptedException {
-    return describeSizes(partitions).known();
+    return describeSizes(partitions).byPartition();
   }
 
   Sizes describeSizes(Collection<TopicPartition> partitions) throws InterruptedException {
@@ -135,7 +135,8 @@ final class PartitionAdminQueries {
       LogDirDescription logDir,
       Map<TopicPartition, Integer> leaders,
       Map<TopicPartition, LeaderSize> sizes) {
-    logDir.replicaInfos()
+    logDir
+        .replicaInfos()
         .forEach(
             (name, replica) -> {
               TopicPartition partition = new TopicPartition(name.topic(), name.partition());

@@ -30,7 +30,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains this node's membership in a Whence cluster, and opens and releases replicas whenever the placement (the assignment of partitions to nodes) changes. The nodes coordinate through a Kafka group. Membership and placement run on separate threads, because opening logs can take longer than the group's rebalance timeout. Thread-safe.
+ * Maintains this node's membership in a Whence cluster, and opens and releases replicas whenever
+ * the placement (the assignment of partitions to nodes) changes. The nodes coordinate through a
+ * Kafka group. Membership and placement run on separate threads, because opening logs can take
+ * longer than the group's rebalance timeout. Thread-safe.
  *
  * <p>The roster is the member list from the last rebalance. A node is warm once all its replicas
  * have caught up.
@@ -43,34 +46,36 @@ final class Rebalancer {
   private final String source;
   private final KafkaOptions options;
   private final Duration drainTime;
-  private final Parts parts;
+  private final SourceComponents sourceComponents;
   private final ClusterMembership cluster;
-  private final Optional<RosterFile> file;
+  private final Optional<RosterFile> rosterFile;
   private final BackgroundTask membershipTask;
   private final BackgroundTask placementTask;
   private final CompletableFuture<Void> firstPlacement = new CompletableFuture<>();
   private volatile @Nullable Placement appliedPlacement;
   private volatile boolean hasServed;
 
-  private Map<TopicId, Long> mergedDemand = Map.of();
+  private Map<TopicId, Long> mergedOnDemandIndexes = Map.of();
 
   /** When to next delete unassigned replicas and store the roster; null if neither is needed. */
   private @Nullable Deadline nextCleanup;
 
   /** The components of the source that are involved in applying a placement. */
-  record Parts(KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
+  record SourceComponents(
+      KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
 
   Rebalancer(
       String source,
       KafkaOptions options,
       ClientFactory clients,
       ClusterOptions membership,
-      Parts components) {
+      SourceComponents components) {
     this.source = source;
     this.options = options;
-    // Released replicas stay open for this long. With the default settings, running requests and the log snapshots that they use have expired by then.
+    // Released replicas stay open for this long. With the default settings, running requests and
+    // the log snapshots that they use have expired by then.
     this.drainTime = membership.sessionTimeout().multipliedBy(3);
-    this.parts = components;
+    this.sourceComponents = components;
     KafkaOptions.Resources resources = options.resources();
     this.cluster =
         new ClusterMembership(
@@ -80,20 +85,21 @@ final class Rebalancer {
             resources.clock(),
             () -> components.demand().export(components.topics().all().values()),
             resources.events());
-    this.file =
+    this.rosterFile =
         options.start() instanceof StartPoint.Never
             ? Optional.empty()
             : Optional.of(new RosterFile(options.directory(), membership.name()));
-    this.membershipTask = new BackgroundTask(resources.threads(), this::participate);
+    this.membershipTask = new BackgroundTask(resources.threads(), this::runMembership);
     this.placementTask = new BackgroundTask(resources.threads(), this::run);
   }
 
   /**
-   * Starts both threads. Must be called before the first topic refresh. Otherwise, the refresh would open replicas for all partitions, including those assigned to other nodes.
+   * Starts both threads. Must be called before the first topic refresh. Otherwise, the refresh
+   * would open replicas for all partitions, including those assigned to other nodes.
    */
   void start() {
-    file.ifPresent(stored -> cluster.restore(stored.read()));
-    parts.topics().assign(cluster.placement()::role, placementTask::isStopped);
+    rosterFile.ifPresent(stored -> cluster.restore(stored.read()));
+    sourceComponents.topics().assign(cluster.placement()::role, placementTask::isStopped);
     membershipTask.start();
     placementTask.start();
   }
@@ -107,22 +113,23 @@ final class Rebalancer {
   }
 
   /** Returns whether this node has been admitted to the cluster and has opened its replicas. */
-  boolean isPlaced() {
+  boolean hasAppliedPlacement() {
     Placement placement = appliedPlacement;
     return placement != null && !placement.members().isEmpty();
   }
 
-  /** Completes when {@link #isPlaced} first becomes true. */
+  /** Completes when {@link #hasAppliedPlacement} first becomes true. */
   CompletionStage<Void> firstPlacement() {
     return firstPlacement;
   }
 
   /**
-   * Returns the source's health. Once the source has served requests, replicas that are still catching up no longer affect its health.
+   * Returns the source's health. Once the source has served requests, replicas that are still
+   * catching up no longer affect its health.
    */
   SourceHealth health(FollowingHealth health) {
-    TopicRefresh refresh = parts.refresh();
-    if (!isPlaced()) {
+    TopicRefresh refresh = sourceComponents.refresh();
+    if (!hasAppliedPlacement()) {
       String reason =
           Optional.ofNullable(refresh.problem())
               .or(cluster::problem)
@@ -131,10 +138,10 @@ final class Rebalancer {
           hasServed ? SourceHealth.State.NOT_SERVING : SourceHealth.State.LOADING, reason);
     }
     String problem = cluster.problem().orElse(refresh.problem());
-    List<FollowedPartition> replicas = parts.topics().supportedPartitions();
+    List<FollowedPartition> replicas = sourceComponents.topics().supportedPartitions();
     SourceHealth result =
         hasServed || cluster.isWarm() || !options.start().isEager()
-            ? health.withOptionalIndex(refresh.isReachable(), problem, replicas)
+            ? health.evaluateWithBrokerFallback(refresh.isReachable(), problem, replicas)
             : health.evaluate(true, true, problem, replicas);
     SourceHealth.Partitions counts = result.partitions();
     if (options.start().isEager() && counts.caughtUp() > 0 && counts.serving() == 0) {
@@ -146,14 +153,14 @@ final class Rebalancer {
     return result;
   }
 
-  private void participate() throws InterruptedException {
+  private void runMembership() throws InterruptedException {
     cluster.run(membershipTask);
   }
 
   private void run() throws InterruptedException {
     while (placementTask.pause(INTERVAL)) {
       try {
-        if (parts.refresh().isListed()) {
+        if (sourceComponents.refresh().isInitialized()) {
           update();
         }
       } catch (IOException e) {
@@ -165,13 +172,13 @@ final class Rebalancer {
   }
 
   private void update() throws IOException {
-    KafkaTopicCache topics = parts.topics();
+    KafkaTopicCache topics = sourceComponents.topics();
     Placement placement = cluster.placement();
     if (!placement.equals(appliedPlacement)) {
-      mergeDemand();
+      mergeOnDemandIndexes();
       topics.assign(placement::role, placementTask::isStopped);
       appliedPlacement = placement;
-      if (isPlaced()) {
+      if (hasAppliedPlacement()) {
         firstPlacement.complete(null);
       }
       nextCleanup = Deadline.in(Duration.ZERO);
@@ -181,11 +188,14 @@ final class Rebalancer {
     if (topics.closeReleased(drainTime)) {
       nextCleanup = Deadline.in(Duration.ZERO);
     }
-    if (file.isPresent() && isPlaced() && nextCleanup != null && nextCleanup.isExpired()) {
+    if (rosterFile.isPresent()
+        && hasAppliedPlacement()
+        && nextCleanup != null
+        && nextCleanup.isExpired()) {
       nextCleanup = Deadline.in(RETRY_DELAY);
       // Delete replicas before writing the roster file, in case the disk is full.
       topics.deleteUnassigned(placementTask::isStopped);
-      file.get().write(placement.nodes());
+      rosterFile.get().write(placement.nodes());
       nextCleanup = null;
     }
     if (!cluster.isWarm() && isCaughtUp()) {
@@ -194,34 +204,38 @@ final class Rebalancer {
   }
 
   /**
-   * Starts the on-demand indexes (indexes that were created for queried topics) that other nodes reported in the roster. Each roster is merged only
-   * once, because merging it again could restore an index that has since been dropped.
+   * Starts the on-demand indexes (indexes that were created for queried topics) that other nodes
+   * reported in the roster. Each roster is merged only once, because merging it again could restore
+   * an index that has since been dropped.
    */
   @SuppressWarnings("ReferenceEquality")
-  private void mergeDemand() {
+  private void mergeOnDemandIndexes() {
     Map<TopicId, Long> demand = cluster.demand();
-    if (demand != mergedDemand) {
-      parts.demand().merge(parts.topics().all().values(), demand);
-      mergedDemand = demand;
+    if (demand != mergedOnDemandIndexes) {
+      sourceComponents.demand().merge(sourceComponents.topics().all().values(), demand);
+      mergedOnDemandIndexes = demand;
     }
   }
 
   private boolean isCaughtUp() {
-    List<FollowedPartition> replicas = parts.topics().supportedPartitions();
+    List<FollowedPartition> replicas = sourceComponents.topics().supportedPartitions();
     List<FollowedPartition> fetchable =
-        replicas.stream().filter(replica -> !isUnreadable(replica)).toList();
-    return parts.topics().failures().isEmpty()
+        replicas.stream().filter(replica -> !isUnfetchable(replica)).toList();
+    return sourceComponents.topics().failures().isEmpty()
         && (replicas.isEmpty() || !fetchable.isEmpty())
         && fetchable.stream()
             .allMatch(
                 replica ->
-                    parts.indexer().progress(replica).state() == IndexProgress.State.FOLLOWING);
+                    sourceComponents.indexer().progress(replica).state()
+                        == IndexProgress.State.FOLLOWING);
   }
 
   /**
-   * Returns whether the partition has a fault that affects every node. The partition's previous owner cannot fetch it either, so this node does not wait for the partition to catch up before taking over its assigned partitions.
+   * Returns whether the partition has a fault that affects every node. The partition's previous
+   * owner cannot fetch it either, so this node does not wait for the partition to catch up before
+   * taking over its assigned partitions.
    */
-  private static boolean isUnreadable(FollowedPartition replica) {
+  private static boolean isUnfetchable(FollowedPartition replica) {
     return replica
         .fault()
         .map(KafkaFault::reason)
@@ -231,7 +245,10 @@ final class Rebalancer {
         .isPresent();
   }
 
-  /** Signals both threads to stop, which makes this node leave the group. Does not wait for the threads. */
+  /**
+   * Signals both threads to stop, which makes this node leave the group. Does not wait for the
+   * threads.
+   */
   void stop() {
     placementTask.stop();
     membershipTask.stop();

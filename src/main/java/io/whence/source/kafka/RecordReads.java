@@ -24,11 +24,12 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Reads records from the brokers for the read and scan requests of a Kafka source. A consumer addresses topics by name, so
- * this class checks that a topic was not recreated during the read. Thread-safe.
+ * Reads records from the brokers for the read and scan requests of a Kafka source. A consumer
+ * addresses topics by name, so this class checks that a topic was not recreated during the read.
+ * Thread-safe.
  */
 final class RecordReads {
-  private final ServedTopics served;
+  private final ServedTopics servedTopics;
   private final KafkaMetadataClient admin;
   private final MetadataChecks checks;
   private final KafkaOptions.Timing timing;
@@ -37,12 +38,12 @@ final class RecordReads {
 
   RecordReads(
       String source,
-      ServedTopics served,
+      ServedTopics servedTopics,
       KafkaMetadataClient admin,
       MetadataChecks checks,
       KafkaOptions.Timing timing,
       LongConsumer onBytes) {
-    this.served = served;
+    this.servedTopics = servedTopics;
     this.admin = admin;
     this.checks = checks;
     this.timing = timing;
@@ -54,7 +55,7 @@ final class RecordReads {
     int number = partition.partition();
     Deadline deadline = Deadline.in(timing.brokerTimeout(cancellation));
     return LeaderBounds.list(
-            admin, served.require(partition.topic()), List.of(number), deadline, cancellation)
+            admin, servedTopics.require(partition.topic()), List.of(number), deadline, cancellation)
         .snapshot(number);
   }
 
@@ -94,15 +95,15 @@ final class RecordReads {
     Duration timeout = timing.brokerTimeout(cancellation);
     var ids =
         BrokerWait.block(
-            cancellation, wait -> wait.await(timeout, () -> admin.ids(names), Map::values));
+            cancellation, wait -> wait.await(timeout, () -> admin.topicIds(names), Map::values));
     ids.forEach(
         (topic, response) ->
             Optional.ofNullable(response.exceptionally(failure -> null).getNow(null))
-                .ifPresent(id -> checks.observed(topic, id, 0)));
+                .ifPresent(id -> checks.onTopicMetadata(topic, id, 0)));
     partitions.forEach(partition -> LeaderResponses.requireSameTopic(partition, ids));
   }
 
   private KafkaPartition identify(TopicPartition partition) {
-    return served.require(partition.topic()).identify(partition.partition());
+    return servedTopics.require(partition.topic()).identify(partition.partition());
   }
 }

@@ -13,8 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Holds released replicas, which this node no longer needs because the partition moved to another Whence node or the topic's index was dropped. A released replica stays open and keeps fetching for a while, so that requests that are still using it can finish. One thread at a time
- * may write; any thread may read.
+ * Holds released replicas, which this node no longer needs because the partition moved to another
+ * Whence node or the topic's index was dropped. A released replica stays open and keeps fetching
+ * for a while, so that requests that are still using it can finish. One thread at a time may write;
+ * any thread may read.
  */
 final class ReleasedReplicas {
   private final Follower follower;

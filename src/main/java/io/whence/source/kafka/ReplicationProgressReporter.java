@@ -10,7 +10,7 @@ final class ReplicationProgressReporter {
   private final String source;
   private final Supplier<List<FollowedPartition>> partitions;
   private final KafkaEvents events;
-  private State reported = new State(0, 0, "");
+  private State lastReportedState = new State(0, 0, "");
 
   ReplicationProgressReporter(
       String source, Supplier<List<FollowedPartition>> partitions, KafkaEvents events) {
@@ -19,7 +19,10 @@ final class ReplicationProgressReporter {
     this.events = events;
   }
 
-  /** The progress of replication. {@code firstFault} describes the error of the first failing partition, and is empty if no partition is failing. */
+  /**
+   * The progress of replication. {@code firstFault} describes the error of the first failing
+   * partition, and is empty if no partition is failing.
+   */
   private record State(int partitionCount, int caughtUpCount, String firstFault) {}
 
   void report() {
@@ -32,9 +35,9 @@ final class ReplicationProgressReporter {
                 .flatMap(partition -> describeFault(partition).stream())
                 .findFirst()
                 .orElse(""));
-    if (!current.equals(reported)) {
-      reported = current;
-      events.progressed(
+    if (!current.equals(lastReportedState)) {
+      lastReportedState = current;
+      events.replicationProgressChanged(
           source, current.partitionCount(), current.caughtUpCount(), current.firstFault());
     }
   }

@@ -2,43 +2,47 @@ package io.whence.source.kafka;
 
 /**
  * Computes the delay between rereads of a compacted partition. A reread fetches the partition again
- * to find the records that compaction removed, and the delay grows for as long as rereads find no removed records. All delays are expressed as a number of compaction check intervals. Not thread-safe.
+ * to find the records that compaction removed, and the delay grows for as long as rereads find no
+ * removed records. All delays are expressed as a number of compaction check intervals. Not
+ * thread-safe.
  */
 final class RereadBackoff {
   /**
-   * The maximum delay. With the default check interval, this limit allows nine rereads on the first day and five per day
-   * afterwards.
+   * The maximum delay. With the default check interval, this limit allows nine rereads on the first
+   * day and five per day afterwards.
    */
   static final int MAX_INTERVALS = 64;
 
   /**
-   * The initial delay for a busy partition, which is a partition that is being written to. It applies when the partition's size on the leader suggests that compaction removed nothing.
+   * The initial delay for a busy partition, which is a partition that is being written to. It
+   * applies when the partition's size on the leader suggests that compaction removed nothing.
    */
   private static final int BUSY_INTERVALS = 12;
 
-  private int factor = 1;
-  private int failureFactor;
+  private int delayIntervals = 1;
+  private int failureDelayIntervals;
 
   /**
-   * Records a failed reread and returns the delay until the next attempt. The delay also grows after failures, because a failed reread may have downloaded most of the partition.
+   * Records a failed reread and returns the delay until the next attempt. The delay also grows
+   * after failures, because a failed reread may have downloaded most of the partition.
    */
   int recordFailure() {
-    failureFactor = Math.min(Math.max(1, 2 * failureFactor), MAX_INTERVALS);
-    return failureFactor;
+    failureDelayIntervals = Math.min(Math.max(1, 2 * failureDelayIntervals), MAX_INTERVALS);
+    return failureDelayIntervals;
   }
 
   void recordSuccess(boolean removedRecords) {
-    failureFactor = 0;
-    factor = removedRecords ? 1 : Math.min(2 * factor, MAX_INTERVALS);
+    failureDelayIntervals = 0;
+    delayIntervals = removedRecords ? 1 : Math.min(2 * delayIntervals, MAX_INTERVALS);
   }
 
   /** Returns the delay until the next reread if the partition's size is unknown. */
   int intervals() {
-    return factor;
+    return delayIntervals;
   }
 
   /** Returns the delay until the next reread of a busy partition. */
   int busyIntervals() {
-    return Math.min(MAX_INTERVALS, BUSY_INTERVALS * Math.max(1, factor / 2));
+    return Math.min(MAX_INTERVALS, BUSY_INTERVALS * Math.max(1, delayIntervals / 2));
   }
 }

@@ -27,8 +27,8 @@ record ServedTopics(
 
   @Override
   public FollowedTopic require(String name) {
-    FollowedTopic topic = topics.find(name).orElseThrow(() -> unknown(name));
-    checks.queried(topic);
+    FollowedTopic topic = topics.find(name).orElseThrow(() -> unknownTopicError(name));
+    checks.onTopicQueried(topic);
     WhenceException invalidation = topic.invalidation();
     if (invalidation != null) {
       throw invalidation;
@@ -36,21 +36,21 @@ record ServedTopics(
     return topic;
   }
 
-  private WhenceException unknown(String name) {
-    refresh.requireListed();
+  private WhenceException unknownTopicError(String name) {
+    refresh.requireInitialized();
     checks.checkSoon(name);
-    return filter.exclusion(name).orElseGet(() -> refresh.unknown(name));
+    return filter.exclusionError(name).orElseGet(() -> refresh.unknownTopicError(name));
   }
 
   @Override
   public Optional<String> exclusionCause(String name) {
-    refresh.requireListed();
+    refresh.requireInitialized();
     return filter.exclusionCause(new TopicListing(name, Uuid.ZERO_UUID, false));
   }
 
   @Override
   public void created(String name, TopicId id, int partitionCount) {
-    if (refresh.isListed() && exclusionCause(name).isEmpty()) {
+    if (refresh.isInitialized() && exclusionCause(name).isEmpty()) {
       topics.update(name, new KafkaMetadataClient.Topic(id, partitionCount), refresh::hasEnded);
       startResolver.lookUpOffsets();
     }
@@ -58,6 +58,6 @@ record ServedTopics(
 
   @Override
   public void deleted(String name, TopicId id) {
-    topics.deleted(name, id);
+    topics.removeDeletedTopic(name, id);
   }
 }

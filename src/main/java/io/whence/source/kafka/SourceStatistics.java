@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * that measures topic activity. Thread-safe.
  */
 final class SourceStatistics implements KafkaStatistics {
-  private static final Duration ACTIVITY_AGE = Duration.ofSeconds(30);
+  private static final Duration ACTIVITY_CACHE_TTL = Duration.ofSeconds(30);
 
   private final KafkaTopicCache topics;
   private final IndexDemand demand;
@@ -56,7 +56,7 @@ final class SourceStatistics implements KafkaStatistics {
 
   @Override
   public Map<DownloadPurpose, Long> lastDayBytes() {
-    return downloads.lastDay();
+    return downloads.bytesInLastDay();
   }
 
   @Override
@@ -75,14 +75,14 @@ final class SourceStatistics implements KafkaStatistics {
   public Uni<Map<String, TopicActivity>> activity(BrokerWait wait) {
     return threads
         .await(wait, this::recentSurvey)
-        .map(result -> result.map(this::withoutRecreated).orElse(Map.of()));
+        .map(result -> result.map(this::activityOfCurrentTopics).orElse(Map.of()));
   }
 
   private synchronized CompletableFuture<Optional<SurveyResult>> recentSurvey() {
     if (lastSurvey.isDone()
         && lastSurvey.join().filter(completed -> !completed.expiry().isExpired()).isEmpty()) {
       List<FollowedTopic> all = List.copyOf(topics.all().values());
-      Deadline expiry = Deadline.in(ACTIVITY_AGE);
+      Deadline expiry = Deadline.in(ACTIVITY_CACHE_TTL);
       lastSurvey =
           threads.submit(() -> new SurveyResult(all, survey.activity(all, clock.millis()), expiry));
     }
@@ -90,7 +90,7 @@ final class SourceStatistics implements KafkaStatistics {
   }
 
   /** Returns the measured activity, omitting topics that have since been deleted or recreated. */
-  private Map<String, TopicActivity> withoutRecreated(SurveyResult result) {
+  private Map<String, TopicActivity> activityOfCurrentTopics(SurveyResult result) {
     Map<String, TopicActivity> current = new HashMap<>(result.activity());
     for (FollowedTopic topic : result.topics()) {
       if (topics.find(topic.name()).filter(latest -> latest.id().equals(topic.id())).isEmpty()) {

@@ -7,7 +7,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a source's periodic tasks and response handlers. Exceptions are caught and reported, because the scheduler would otherwise silently stop repeating a task that throws. Thread-safe.
+ * Runs a source's periodic tasks and response handlers. Exceptions are caught and reported, because
+ * the scheduler would otherwise silently stop repeating a task that throws. Thread-safe.
  */
 final class SourceTasks implements Executor {
   private final String source;
@@ -20,8 +21,11 @@ final class SourceTasks implements Executor {
     this.events = events;
   }
 
-  /** Runs a task repeatedly. The first run starts after {@code delay}, and each later run starts {@code interval} after the previous run has ended. */
-  void every(Duration interval, Duration delay, Runnable task) {
+  /**
+   * Runs a task repeatedly. The first run starts after {@code delay}, and each later run starts
+   * {@code interval} after the previous run has ended.
+   */
+  void scheduleWithFixedDelay(Duration interval, Duration delay, Runnable task) {
     ScheduledFuture<?> unused =
         scheduler.scheduleWithFixedDelay(
             () -> run(task), delay.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);

@@ -18,7 +18,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /** Implements {@link io.whence.source.LogSource#topicConfigs} with DescribeConfigs. */
 final class TopicConfigs {
   /**
-   * The maximum time to wait for a broker. It is short, because callers can proceed without the topic configs.
+   * The maximum time to wait for a broker. It is short, because callers can proceed without the
+   * topic configs.
    */
   private static final long MAX_WAIT_MS = 2_000;
 
@@ -31,7 +32,7 @@ final class TopicConfigs {
       ReconnectingAdmin admin, Collection<String> topics, Duration timeout, BrokerWait wait) {
     int waitMs = (int) Math.min(MAX_WAIT_MS, timeout.toMillis() / TIMEOUT_DIVISOR);
     return wait.await(Duration.ofMillis(waitMs), () -> send(admin, topics, waitMs), Map::values)
-        .map(TopicConfigs::completed)
+        .map(TopicConfigs::successfulResponses)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(Map.of());
   }
@@ -51,13 +52,13 @@ final class TopicConfigs {
                     resource.name(),
                     response
                         .toCompletionStage()
-                        .thenApply(TopicConfigs::values)
+                        .thenApply(TopicConfigs::configValues)
                         .exceptionallyCompose(TopicConfigs::emptyIfRejected)
                         .toCompletableFuture()));
     return responses;
   }
 
-  private static Map<String, String> values(Config config) {
+  private static Map<String, String> configValues(Config config) {
     Map<String, String> values = new HashMap<>();
     config.entries().stream()
         .filter(entry -> entry.value() != null)
@@ -72,7 +73,7 @@ final class TopicConfigs {
         : CompletableFuture.failedFuture(failure);
   }
 
-  private static Map<String, Map<String, String>> completed(
+  private static Map<String, Map<String, String>> successfulResponses(
       Map<String, CompletableFuture<Map<String, String>>> responses) {
     Map<String, Map<String, String>> configs = new HashMap<>();
     responses.forEach(

@@ -44,7 +44,9 @@ final class TopicFilter {
   }
 
   /**
-   * Returns whether a topic with this name would be replicated. The name alone does not show whether Kafka marks a topic as internal, so a topic that has not been listed yet is assumed not to be internal.
+   * Returns whether a topic with this name would be replicated. The name alone does not show
+   * whether Kafka marks a topic as internal, so a topic that has not been listed yet is assumed not
+   * to be internal.
    */
   boolean accepts(String name) {
     try {
@@ -73,8 +75,11 @@ final class TopicFilter {
         : Optional.of("it does not match whence.kafka." + source + ".topics");
   }
 
-  /** Returns the error for a topic that the last call to {@link #select} excluded, or empty for any other topic. */
-  Optional<WhenceException> exclusion(String topic) {
+  /**
+   * Returns the error for a topic that the last call to {@link #select} excluded, or empty for any
+   * other topic.
+   */
+  Optional<WhenceException> exclusionError(String topic) {
     return Optional.ofNullable(exclusions.get(topic))
         .map(cause -> ExcludedTopic.error(source, topic, cause));
   }

@@ -23,7 +23,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the cluster's topics periodically and updates the topic cache, which opens the local replicas of new topics. Each distinct failure is reported once, and the failed operation is retried in the next refresh. To follow a topic means to replicate it. Thread-safe.
+ * Lists the cluster's topics periodically and updates the topic cache, which opens the local
+ * replicas of new topics. Each distinct failure is reported once, and the failed operation is
+ * retried in the next refresh. To follow a topic means to replicate it. Thread-safe.
  */
 final class TopicRefresh implements AutoCloseable {
 
@@ -42,7 +44,7 @@ final class TopicRefresh implements AutoCloseable {
   private volatile boolean hasMetadata;
 
   /** Whether the first refresh has finished opening the replicas, so that topics can be queried. */
-  private volatile boolean listed;
+  private volatile boolean initialized;
 
   /**
    * Whether the data directory was scanned for replicas from earlier runs. Accessed only by the
@@ -51,10 +53,10 @@ final class TopicRefresh implements AutoCloseable {
   private boolean scannedDirectory;
 
   /** Whether the last failure was an authentication or authorization error. */
-  private volatile boolean denied;
+  private volatile boolean accessDenied;
 
   private volatile boolean reachable;
-  private final CompletableFuture<Void> firstListing = new CompletableFuture<>();
+  private final CompletableFuture<Void> initialization = new CompletableFuture<>();
 
   private volatile @Nullable String problem;
 
@@ -93,16 +95,20 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /**
-   * Returns whether the topics are listed only once, which is the case for a CLI command that runs without a server. Error messages must then not mention server settings.
+   * Returns whether the topics are listed only once, which is the case for a CLI command that runs
+   * without a server. Error messages must then not mention server settings.
    */
   private boolean listsOnce() {
     return options.timing().refresh().isZero();
   }
 
-  /** Returns the delay until the next refresh. A shorter delay applies until the first refresh succeeds, except when access was denied. */
+  /**
+   * Returns the delay until the next refresh. A shorter delay applies until the first refresh
+   * succeeds, except when access was denied.
+   */
   private Duration nextDelay() {
     Duration refresh = options.timing().refresh();
-    return listed || denied || refresh.compareTo(INITIAL_RETRY_DELAY) < 0
+    return initialized || accessDenied || refresh.compareTo(INITIAL_RETRY_DELAY) < 0
         ? refresh
         : INITIAL_RETRY_DELAY;
   }
@@ -112,12 +118,13 @@ final class TopicRefresh implements AutoCloseable {
       Map<String, KafkaMetadataClient.Topic> listing = lister.list();
       reachable = true;
       if (!hasMetadata) {
-        problem = null; // Any earlier problem was a failure to list the topics, which has now succeeded.
+        problem =
+            null; // Any earlier problem was a failure to list the topics, which has now succeeded.
         hasMetadata = true;
       }
       boolean storesReplicas = !(options.start() instanceof StartPoint.Never);
       if (storesReplicas && !scannedDirectory) {
-        deletedTopics.begin();
+        deletedTopics.recordTopicsAtStartup();
         scannedDirectory = true;
       }
       topics.update(listing, task::isStopped);
@@ -125,9 +132,9 @@ final class TopicRefresh implements AutoCloseable {
         return;
       }
       startResolver.lookUpOffsets();
-      String deletionFailure = storesReplicas && listed ? removeDeletedTopics(listing) : null;
-      listed = true;
-      firstListing.complete(null);
+      String deletionFailure = storesReplicas && initialized ? removeDeletedTopics(listing) : null;
+      initialized = true;
+      initialization.complete(null);
       report(
           topics.failures().values().stream()
               .findFirst()
@@ -137,7 +144,7 @@ final class TopicRefresh implements AutoCloseable {
       report("cannot read the data directory: " + e);
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       reachable = false;
-      denied = isDenied(e.getCause());
+      accessDenied = isDenied(e.getCause());
       report(
           "cannot list the cluster's topics: "
               + KafkaFailureText.of(e)
@@ -164,7 +171,7 @@ final class TopicRefresh implements AutoCloseable {
     if (task.isStopped()) {
       return; // Shutdown itself causes failures.
     }
-    options.resources().events().refreshed(source, currentProblem == null);
+    options.resources().events().topicRefreshFinished(source, currentProblem == null);
     if (currentProblem != null && !currentProblem.equals(problem)) {
       options.resources().events().refreshFailed(source, currentProblem);
     }
@@ -185,14 +192,16 @@ final class TopicRefresh implements AutoCloseable {
     return reachable;
   }
 
-  /** Completes when {@link #isListed} becomes true. */
-  CompletionStage<Void> firstListing() {
-    return firstListing;
+  /** Completes when {@link #isInitialized} becomes true. */
+  CompletionStage<Void> initialization() {
+    return initialization;
   }
 
-  /** Returns whether the first refresh has finished opening the replicas, which can take minutes. */
-  boolean isListed() {
-    return listed;
+  /**
+   * Returns whether the first refresh has finished opening the replicas, which can take minutes.
+   */
+  boolean isInitialized() {
+    return initialized;
   }
 
   /** Returns the error message of the last refresh, or null if it had no errors. */
@@ -200,7 +209,10 @@ final class TopicRefresh implements AutoCloseable {
     return problem;
   }
 
-  /** Returns the current refresh error and the errors of individual topics. If there are none and no topic is replicated, returns a warning about that instead. */
+  /**
+   * Returns the current refresh error and the errors of individual topics. If there are none and no
+   * topic is replicated, returns a warning about that instead.
+   */
   List<String> warnings() {
     List<String> all = new ArrayList<>();
     topics.failures().values().forEach(failure -> all.add(failure.getMessage()));
@@ -208,7 +220,7 @@ final class TopicRefresh implements AutoCloseable {
     if (currentProblem != null && !all.contains(currentProblem)) {
       all.add(0, currentProblem);
     }
-    if (listed && !listsOnce() && all.isEmpty() && topics.all().isEmpty()) {
+    if (initialized && !listsOnce() && all.isEmpty() && topics.all().isEmpty()) {
       all.add(
           "no topic is followed; check whence.kafka."
               + source
@@ -218,8 +230,8 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /** Returns the error for a topic that is not in the cache. */
-  WhenceException unknown(String topic) {
-    requireListed();
+  WhenceException unknownTopicError(String topic) {
+    requireInitialized();
     WhenceException failure = topics.failures().get(topic);
     if (failure != null) {
       return failure;
@@ -246,16 +258,18 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /**
-   * Throws unless {@link #isListed} is true.
+   * Throws unless {@link #isInitialized} is true.
    *
    * @throws WhenceException {@code NOT_READY}, or {@code NOT_AUTHORIZED} if Kafka denied the
    *     listing
    */
-  void requireListed() {
-    if (!listed) {
+  void requireInitialized() {
+    if (!initialized) {
       String currentProblem = problem;
       throw WhenceException.of(
-          currentProblem != null && denied ? ErrorReason.NOT_AUTHORIZED : ErrorReason.NOT_READY,
+          currentProblem != null && accessDenied
+              ? ErrorReason.NOT_AUTHORIZED
+              : ErrorReason.NOT_READY,
           "source '"
               + source
               + (hasMetadata
@@ -274,7 +288,7 @@ final class TopicRefresh implements AutoCloseable {
 
   /** Returns whether the refresh thread has ended, in which case it will not open any more logs. */
   boolean hasEnded() {
-    return task.hasEnded();
+    return task.hasTerminated();
   }
 
   /** Stops the refresh thread, and waits briefly in case it is still opening a log. */

@@ -28,26 +28,30 @@ import java.util.stream.Stream;
  * methods block. Thread-safe.
  */
 record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
-  /** The ListOffsets results for the partitions whose start and end offsets could be listed: the empty partitions, the end offsets, the records with the largest timestamp, and the first records at or after the requested time. */
-  private record Listing(
-      Set<TopicPartition> empty,
-      Map<TopicPartition, LeaderOffset> ends,
-      Map<TopicPartition, LeaderOffset> largest,
-      Map<TopicPartition, LeaderOffset> firstSince) {
-    OptionalLong maxMs(TopicPartition partition) {
-      return timestamp(largest, partition);
+  /**
+   * The ListOffsets results for the partitions whose start and end offsets could be listed: the
+   * empty partitions, the end offsets, the records with the largest timestamp, and the first
+   * records at or after the requested time.
+   */
+  private record SurveyOffsets(
+      Set<TopicPartition> emptyPartitions,
+      Map<TopicPartition, LeaderOffset> endOffsets,
+      Map<TopicPartition, LeaderOffset> maxTimestampOffsets,
+      Map<TopicPartition, LeaderOffset> firstOffsetsAtOrAfter) {
+    OptionalLong maxTimestampMs(TopicPartition partition) {
+      return timestamp(maxTimestampOffsets, partition);
     }
 
     Optional<TopicActivity> activity(TopicPartition partition, long nowMs) {
-      if (empty.contains(partition)) {
+      if (emptyPartitions.contains(partition)) {
         return Optional.of(TopicActivity.empty(nowMs));
       }
-      return Optional.ofNullable(firstSince.get(partition))
+      return Optional.ofNullable(firstOffsetsAtOrAfter.get(partition))
           .map(
               first -> {
-                long end = Objects.requireNonNull(ends.get(partition)).offset();
+                long end = Objects.requireNonNull(endOffsets.get(partition)).offset();
                 long recentOffsets = first.isFound() ? Math.max(0, end - first.offset()) : 0;
-                return new TopicActivity(nowMs, maxMs(partition), recentOffsets, false);
+                return new TopicActivity(nowMs, maxTimestampMs(partition), recentOffsets, false);
               });
     }
   }
@@ -55,14 +59,16 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
   /** Returns the activity by topic name, omitting a topic if any of its partitions failed. */
   Map<String, TopicActivity> activity(List<FollowedTopic> topics, long nowMs)
       throws InterruptedException {
-    Listing results = list(topics, Math.max(0, nowMs - TopicActivity.RECENT.toMillis()));
+    SurveyOffsets results =
+        listSurveyOffsets(topics, Math.max(0, nowMs - TopicActivity.RECENT.toMillis()));
     Map<String, TopicActivity> result = new HashMap<>();
     for (FollowedTopic topic : topics) {
       List<TopicActivity> partitionActivity =
           partitions(topic).flatMap(each -> results.activity(each, nowMs).stream()).toList();
       if (partitionActivity.size() == topic.count()) {
         result.put(
-            topic.name(), partitionActivity.stream().reduce(TopicActivity.empty(nowMs), TopicActivity::plus));
+            topic.name(),
+            partitionActivity.stream().reduce(TopicActivity.empty(nowMs), TopicActivity::plus));
       }
     }
     return result;
@@ -73,17 +79,17 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
    * returned it for every nonempty partition.
    */
   TimeRange timeRange(FollowedTopic topic) throws InterruptedException {
-    Listing results = list(List.of(topic), 0);
+    SurveyOffsets results = listSurveyOffsets(List.of(topic), 0);
     List<TopicPartition> nonEmpty =
-        partitions(topic).filter(each -> !results.empty().contains(each)).toList();
+        partitions(topic).filter(each -> !results.emptyPartitions().contains(each)).toList();
     return new TimeRange(
-        results.firstSince().keySet().containsAll(nonEmpty)
+        results.firstOffsetsAtOrAfter().keySet().containsAll(nonEmpty)
             ? nonEmpty.stream()
-                .flatMapToLong(each -> timestamp(results.firstSince(), each).stream())
+                .flatMapToLong(each -> timestamp(results.firstOffsetsAtOrAfter(), each).stream())
                 .min()
             : OptionalLong.empty(),
-        results.largest().keySet().containsAll(nonEmpty)
-            ? nonEmpty.stream().flatMapToLong(each -> results.maxMs(each).stream()).max()
+        results.maxTimestampOffsets().keySet().containsAll(nonEmpty)
+            ? nonEmpty.stream().flatMapToLong(each -> results.maxTimestampMs(each).stream()).max()
             : OptionalLong.empty());
   }
 
@@ -99,7 +105,8 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
     return IntStream.range(0, topic.count()).mapToObj(n -> new TopicPartition(topic.name(), n));
   }
 
-  private Listing list(List<FollowedTopic> topics, long sinceMs) throws InterruptedException {
+  private SurveyOffsets listSurveyOffsets(List<FollowedTopic> topics, long sinceMs)
+      throws InterruptedException {
     // Skip partitions without a leader, which would delay the requests for all other partitions.
     Set<TopicPartition> partitionsWithLeader =
         admin
@@ -116,7 +123,7 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
                     ? nonEmpty
                     : empty)
                 .add(partition));
-    return new Listing(
+    return new SurveyOffsets(
         empty,
         ends,
         offsets(nonEmpty, new Position.MaxTimestamp()),
@@ -124,8 +131,8 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
   }
 
   /**
-   * Sends ListOffsets for the same position, such as the earliest offset, to each partition. Failed partitions are omitted; for example,
-   * MAX_TIMESTAMP fails before Kafka 3.0.
+   * Sends ListOffsets for the same position, such as the earliest offset, to each partition. Failed
+   * partitions are omitted; for example, MAX_TIMESTAMP fails before Kafka 3.0.
    */
   private Map<TopicPartition, LeaderOffset> offsets(
       Collection<TopicPartition> partitions, Position position) {

@@ -62,10 +62,11 @@ class AccessLifecycleTest {
 
   @Test
   void listeningOnNonLoopbackAddress_warnsUnlessAccessPolicyAndTlsAreConfigured() {
-    assertThat(AccessLifecycle.exposure("127.0.0.1", false, false)).isEmpty();
-    assertThat(AccessLifecycle.exposure("0.0.0.0", true, true)).isEmpty();
-    assertThat(AccessLifecycle.exposure("0.0.0.0", false, true).orElseThrow()).contains("--policy");
-    assertThat(AccessLifecycle.exposure("0.0.0.0", true, false).orElseThrow())
+    assertThat(AccessLifecycle.insecureListenerWarning("127.0.0.1", false, false)).isEmpty();
+    assertThat(AccessLifecycle.insecureListenerWarning("0.0.0.0", true, true)).isEmpty();
+    assertThat(AccessLifecycle.insecureListenerWarning("0.0.0.0", false, true).orElseThrow())
+        .contains("--policy");
+    assertThat(AccessLifecycle.insecureListenerWarning("0.0.0.0", true, false).orElseThrow())
         .contains("enable TLS");
   }
 }

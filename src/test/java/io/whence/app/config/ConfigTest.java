@@ -41,10 +41,10 @@ class ConfigTest {
         .allSatisfy(
             value -> {
               Map<String, String> settings = Map.of("whence.access.policy", value);
-              assertThat(CheckedConfig.emptyPolicy(config(settings), rawConfig(settings)))
+              assertThat(CheckedConfig.emptyPolicyProblem(config(settings), rawConfig(settings)))
                   .isPresent();
             });
-    assertThat(CheckedConfig.emptyPolicy(config(Map.of()), rawConfig(Map.of()))).isEmpty();
+    assertThat(CheckedConfig.emptyPolicyProblem(config(Map.of()), rawConfig(Map.of()))).isEmpty();
   }
 
   private static WhenceConfig clustered(String key, String value) {
@@ -188,7 +188,8 @@ class ConfigTest {
     "-1h, false",
     "7 days, false",
   })
-  void kafkaSourceStartSetting_acceptsKeywordSuchAsEarliestOrDuration(String start, boolean isValid) {
+  void kafkaSourceStartSetting_acceptsKeywordSuchAsEarliestOrDuration(
+      String start, boolean isValid) {
     List<String> problems =
         ConfigChecks.problems(
             config(

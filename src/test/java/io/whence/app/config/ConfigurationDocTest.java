@@ -169,7 +169,7 @@ class ConfigurationDocTest {
                 row(
                     "`" + setting.key() + "`",
                     "`" + setting.defaultValue() + "`",
-                    setting.rule(),
+                    setting.describeValidValues(),
                     setting.description()))
         .forEach(rows::add);
     return rows;

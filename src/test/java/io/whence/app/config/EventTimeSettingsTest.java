@@ -65,8 +65,8 @@ class EventTimeSettingsTest {
   void perTopicEventTimeSetting_supportsTopicNamesContainingDots() {
     WhenceConfig config = config(EVENTS + "e.event-time-topics.db.Orders=header:at,unit=s");
     var setting = EventTimeSettings.of(config.kafka().get("e")).orElseThrow();
-    assertThat(setting.of("db.Orders")).hasToString("header:at,unit=s");
-    assertThat(setting.of("db")).hasToString("value:/t");
+    assertThat(setting.specFor("db.Orders")).hasToString("header:at,unit=s");
+    assertThat(setting.specFor("db")).hasToString("value:/t");
   }
 
   @Test

@@ -21,21 +21,21 @@ class GrpcTimeoutTest {
   })
   void everyGrpcTimeoutUnit_isParsed(String timeout, long millis) {
     long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
-    assertThat(GrpcTimeout.hasPassed(timeout, nanos)).isTrue();
-    assertThat(GrpcTimeout.hasPassed(timeout, nanos / 2)).isFalse();
+    assertThat(GrpcTimeout.hasExpired(timeout, nanos)).isTrue();
+    assertThat(GrpcTimeout.hasExpired(timeout, nanos / 2)).isFalse();
   }
 
   @Test
   void elapsedTimeWithinTenPercentOfTimeout_isTreatedAsExpired() {
-    assertThat(GrpcTimeout.hasPassed("10S", TimeUnit.MILLISECONDS.toNanos(9_001))).isTrue();
-    assertThat(GrpcTimeout.hasPassed("10S", TimeUnit.MILLISECONDS.toNanos(8_999))).isFalse();
-    assertThat(GrpcTimeout.hasPassed("15m", 0)).isTrue();
+    assertThat(GrpcTimeout.hasExpired("10S", TimeUnit.MILLISECONDS.toNanos(9_001))).isTrue();
+    assertThat(GrpcTimeout.hasExpired("10S", TimeUnit.MILLISECONDS.toNanos(8_999))).isFalse();
+    assertThat(GrpcTimeout.hasExpired("15m", 0)).isTrue();
   }
 
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = {"", "m", "5", "5x", "-5m", "123456789m", "5 m"})
   void missingOrMalformedTimeout_neverExpires(String timeout) {
-    assertThat(GrpcTimeout.hasPassed(timeout, TimeUnit.DAYS.toNanos(300))).isFalse();
+    assertThat(GrpcTimeout.hasExpired(timeout, TimeUnit.DAYS.toNanos(300))).isFalse();
   }
 }

@@ -35,7 +35,8 @@ class FairPoolTest {
   }
 
   @Test
-  void tasksFromSeveralClients_runRoundRobinEvenIfOneClientHasBacklog() throws InterruptedException {
+  void tasksFromSeveralClients_runRoundRobinEvenIfOneClientHasBacklog()
+      throws InterruptedException {
     blockPool();
     for (int i = 0; i < 5; i++) {
       submit("greedy", "g" + i);
@@ -110,7 +111,8 @@ class FairPoolTest {
   }
 
   @Test
-  void tooManyTasksBlockedOnKafka_excessTasksAreRejectedAndPoolStaysUsable() throws InterruptedException {
+  void tooManyTasksBlockedOnKafka_excessTasksAreRejectedAndPoolStaysUsable()
+      throws InterruptedException {
     FairPool largePool = new FairPool("whence-test", 2, CALLS);
     AtomicInteger rejected = new AtomicInteger();
     for (int i = 0; i < CALLS; i++) {

@@ -26,16 +26,16 @@ class DemoTrafficTest {
     Map<Integer, List<Long>> times = timesByPartition(now);
     LocalDate day = DemoQueries.yesterday(now);
     ZoneId zone = ZoneId.of(DemoQueries.ZONE);
-    long from = DemoQueries.start(day).atZone(zone).toInstant().toEpochMilli();
+    long from = DemoQueries.windowStart(day).atZone(zone).toInstant().toEpochMilli();
 
-    for (int p = 0; p < DemoTraffic.IDLE; p++) {
+    for (int p = 0; p < DemoTraffic.IDLE_PARTITION; p++) {
       assertThat(times.get(p)).as("partition %d", p).anyMatch(t -> isWithinHour(t, from));
     }
-    assertThat(times.get(DemoTraffic.IDLE)).isNotEmpty().allMatch(t -> t < from);
-    assertThat(times.get(DemoTraffic.NIGHTLY))
+    assertThat(times.get(DemoTraffic.IDLE_PARTITION)).isNotEmpty().allMatch(t -> t < from);
+    assertThat(times.get(DemoTraffic.NIGHTLY_PARTITION))
         .anyMatch(t -> t < from)
         .noneMatch(t -> isWithinHour(t, from));
-    assertThat(times).doesNotContainKey(DemoTraffic.EMPTY);
+    assertThat(times).doesNotContainKey(DemoTraffic.EMPTY_PARTITION);
   }
 
   @Test

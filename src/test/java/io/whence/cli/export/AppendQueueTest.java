@@ -3,7 +3,7 @@ package io.whence.cli.export;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.cli.export.AppendQueue.Batch;
-import io.whence.cli.export.AppendQueue.Group;
+import io.whence.cli.export.AppendQueue.BatchGroup;
 import io.whence.v1.ExportRange;
 import io.whence.v1.RecordData;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class AppendQueueTest {
     queue.fail(new IOException("rejected"));
 
     assertThat(queue.take()).isEmpty();
-    assertThat(queue.add(new Group())).isFalse();
+    assertThat(queue.add(new BatchGroup())).isFalse();
     assertThat(state.copied()).isZero();
   }
 
@@ -58,9 +58,9 @@ class AppendQueueTest {
   private Batch add(int partition, long nextOffset) throws InterruptedException {
     Batch batch = new Batch(partition);
     batch.records.add(RecordData.getDefaultInstance());
-    Group group = new Group();
+    BatchGroup group = new BatchGroup();
     group.batches.put(partition, batch);
-    group.positions.put(RANGE, nextOffset);
+    group.nextOffsets.put(RANGE, nextOffset);
     group.records = 1;
     assertThat(queue.add(group)).isTrue();
     return batch;

@@ -34,7 +34,7 @@ class ExportPlannerTest extends CommandFixture {
     plan.add(ExportRange.getDefaultInstance(), answer, 25);
 
     assertThat(
-            Stream.of(plan.earlier, plan.ranges, plan.later, plan.unstable)
+            Stream.of(plan.unsearchedBefore, plan.ranges, plan.unsearchedAfter, plan.unstableRanges)
                 .map(ExportPlannerTest::text))
         .containsExactly("0:4-10", "0:10-20", "0:20-25", "0:25-30");
   }

@@ -29,7 +29,7 @@ class ReplayFileTest {
 
   @Test
   void fileReformattedByAnEditorOrJq_parsesToTheSameRecords() throws IOException {
-    Copy expected = parse(LINE.getBytes(UTF_8)).get(0);
+    ReplayRecord expected = parse(LINE.getBytes(UTF_8)).get(0);
     assertThat(expected.data().getHeaders(2).getValue().toStringUtf8()).isEqualTo("t:1:7");
     assertThat(expected.data().getKey()).isEqualTo(ByteString.fromHex("fffffffffffffffe"));
     assertThat(expected.data().getValue().toStringUtf8()).isEqualTo("grün 😀");
@@ -43,7 +43,7 @@ class ReplayFileTest {
             ("[" + LINE + ",\n" + LINE + "]").getBytes(UTF_8),
             (LINE + LINE).replace(",", ",\n  ").getBytes(UTF_8))) {
       assertThat(parse(saved))
-          .extracting(Copy::data)
+          .extracting(ReplayRecord::data)
           .containsExactly(expected.data(), expected.data());
     }
   }
@@ -97,10 +97,10 @@ class ReplayFileTest {
     }
   }
 
-  private static List<Copy> parse(byte[] bytes) throws IOException {
+  private static List<ReplayRecord> parse(byte[] bytes) throws IOException {
     ReplayFile file = new ReplayFile("dead.jsonl", new ByteArrayInputStream(bytes));
-    List<Copy> copies = new ArrayList<>();
-    for (Optional<Copy> copy = file.next(); copy.isPresent(); copy = file.next()) {
+    List<ReplayRecord> copies = new ArrayList<>();
+    for (Optional<ReplayRecord> copy = file.next(); copy.isPresent(); copy = file.next()) {
       copies.add(copy.get());
     }
     return copies;

@@ -19,8 +19,7 @@ class ReplayStateTest {
   @TempDir private Path directory;
 
   @Test
-  void resumeWithChangedClusterAddress_requiresSourceAndDestinationTopicIds()
-      throws IOException {
+  void resumeWithChangedClusterAddress_requiresSourceAndDestinationTopicIds() throws IOException {
     assertThat(resume(REAL, REAL, "from c to d").remaining()).hasSize(1);
     assertThat(resume(PLACEHOLDER, PLACEHOLDER, "from a to b").remaining()).hasSize(1);
     for (String missingId : List.of(PLACEHOLDER, "")) {

@@ -139,7 +139,8 @@ class PlanApplicationTest {
     "FAILED_PRECONDITION, PLAN_OUTDATED, true",
     "UNAVAILABLE, STORAGE_ERROR, true",
   })
-  void applyDefinitivelyRejectedByServer_isNotRetried(Code code, String reason, boolean afterUnknown) {
+  void applyDefinitivelyRejectedByServer_isNotRetried(
+      Code code, String reason, boolean afterUnknown) {
     if (afterUnknown) {
       server.fail(Status.UNAVAILABLE.asRuntimeException());
     }

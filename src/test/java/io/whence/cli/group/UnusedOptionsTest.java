@@ -51,7 +51,8 @@ class UnusedOptionsTest extends CommandFixture {
 
   @ParameterizedTest
   @CsvSource({"SOURCE_KIND_KAFKA, true", "SOURCE_KIND_EMBEDDED, false"})
-  void commitWithWriterOption_warnsThatOptionHasNoEffectOnlyForKafkaSource(SourceKind kind, boolean warns) {
+  void commitWithWriterOption_warnsThatOptionHasNoEffectOnlyForKafkaSource(
+      SourceKind kind, boolean warns) {
     ListTopicsResponse.Builder topics = ListTopicsResponse.newBuilder();
     topics.addSourcesBuilder().setKind(kind);
     server.answer(CommitOffsetResponse.getDefaultInstance()).answer(topics.build());

@@ -132,8 +132,8 @@ class TlsOptionsTest {
         "--tls-key | encrypted.key | contains no usable private key; expected an",
         "--tls-key | damaged.key | contains no usable private key; expected an",
       })
-  void invalidPemFile_errorNamesTheOptionTheFileAndTheExpectedFormat(String option, String name, String problem)
-      throws IOException {
+  void invalidPemFile_errorNamesTheOptionTheFileAndTheExpectedFormat(
+      String option, String name, String problem) throws IOException {
     Path file = Files.writeString(directory.resolve(name), invalidPem(name));
 
     assertThat(run(optionsWith(option, file.toString()))).isEqualTo(ExitCode.REJECTED);

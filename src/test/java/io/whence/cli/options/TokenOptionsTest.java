@@ -25,7 +25,8 @@ class TokenOptionsTest {
   void rotatedTokenFile_suppliesTheLatestValidToken() throws IOException {
     Path file = directory.resolve("token");
     Supplier<String> token =
-        CommandLine.populateCommand(new TokenOptions(), "--token-file=" + file).rotating("old");
+        CommandLine.populateCommand(new TokenOptions(), "--token-file=" + file)
+            .reloadingTokenSupplier("old");
     assertThat(token.get()).isEqualTo("old");
     Files.writeString(file, "new");
     assertThat(token.get()).isEqualTo("new");

@@ -118,7 +118,7 @@ class TableLayoutTest {
             TextTable.left("topic"), TextTable.right("partition"), TextTable.left("reason"));
     table.add("orders", 0, "");
     table.add("orders", 9, "falls back to the log end offset");
-    table.sum("sum", 2, "");
+    table.setTotals("sum", 2, "");
 
     assertThat(table.lines(false, 40))
         .containsSubsequence(

@@ -12,7 +12,7 @@ class TextTableTest {
     TextTable table = new TextTable(TextTable.right("n"), TextTable.left("word"));
     table.add(7, "seven");
     table.add(1234567890123L, "");
-    table.sum("2", "all");
+    table.setTotals("2", "all");
 
     assertThat(table.lines(false, 80))
         .containsExactly(

@@ -62,11 +62,11 @@ public record LoggedChange(
     return Optional.of(
         new CommittedOffset(
             value.nextOffset(),
-            value.epoch(),
+            value.leaderEpoch(),
             value.metadata(),
             value.commitTimeMs(),
             value.expiryMs(),
-            value.id(),
+            value.storedTopicId(),
             note.highestWriterEpoch(),
             note.renewal() ? note.previousPosition() : position));
   }

@@ -25,10 +25,10 @@ import io.whence.commit.reset.PlanLimits;
 import io.whence.commit.reset.PlanOutcome;
 import io.whence.commit.reset.PlannedOffset;
 import io.whence.commit.reset.PlannedReset;
+import io.whence.commit.reset.PreResetState;
 import io.whence.commit.reset.ResetApplier;
 import io.whence.commit.reset.ResetPlan;
 import io.whence.commit.reset.ResetPlans;
-import io.whence.commit.reset.ResetStart;
 import io.whence.commit.reset.SharedPlans;
 import io.whence.commit.reset.StoredPlan;
 import io.whence.model.Cancellation;
@@ -177,8 +177,7 @@ class ClusterCommitsIT {
   }
 
   @Test
-  void nodeCrashesMidTransaction_otherGroupsCanCommitAndRetryIsApplied()
-      throws Exception {
+  void nodeCrashesMidTransaction_otherGroupsCanCommitAndRetryIsApplied() throws Exception {
     RequestKey hash = RequestKey.of("dead", "r");
     byte[] key = ("request/" + new UUID(hash.high(), hash.low())).getBytes(StandardCharsets.UTF_8);
     var dead = kafka.producerOfEarlierRelease("dead");
@@ -203,7 +202,8 @@ class ClusterCommitsIT {
     commit(owner, named(request("owned", write(0, 1)), "r"));
     int epoch = kafka.producerEpoch("owned");
 
-    assertThat(commit(forwardingNode, request("owned", write(0, 2))).get(0).before()).isEqualTo(1);
+    assertThat(commit(forwardingNode, request("owned", write(0, 2))).get(0).previousOffset())
+        .isEqualTo(1);
     assertThat(reply(forwardingNode, named(request("owned", write(0, 1)), "r")).replayed())
         .isTrue();
     assertFails(
@@ -314,15 +314,16 @@ class ClusterCommitsIT {
   void largeResetPlanSharedBetweenNodes_isAppliedOnlyOnceAndLaterExpires() {
     commit(owner, request("reset", write(0, 5)));
     TopicPartition moved = write(0, 0).partition();
-    ResetStart start =
-        new ResetStart(moved, null, owner.group("reset").orElseThrow().offset(moved).orElseThrow());
+    PreResetState start =
+        new PreResetState(
+            moved, null, owner.group("reset").orElseThrow().offset(moved).orElseThrow());
     PlannedOffset target =
         new PlannedOffset(2, new RecordStamp(2, 9, TimestampType.CREATE_TIME, 3));
     List<PlannedReset> rows = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {
       rows.add(
           new PlannedReset(
-              new ResetStart(new TopicPartition("t".repeat(100), i), null, null),
+              new PreResetState(new TopicPartition("t".repeat(100), i), null, null),
               PlanOutcome.SKIP,
               null,
               null,
@@ -338,7 +339,8 @@ class ClusterCommitsIT {
         wait -> new SharedPlans(plans(), owner.sharedState(), wait).publish(plan));
 
     assertThat(apply(node(null), plan)).containsExactly(new AppliedReset(moved, 5, 2));
-    assertThat(owner.group("reset").orElseThrow().offset(moved).orElseThrow().epoch()).isEqualTo(3);
+    assertThat(owner.group("reset").orElseThrow().offset(moved).orElseThrow().storedLeaderEpoch())
+        .isEqualTo(3);
 
     commit(owner, request("reset", write(0, 5)));
     apply(owner, plan);

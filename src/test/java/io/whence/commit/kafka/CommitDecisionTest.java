@@ -35,7 +35,7 @@ class CommitDecisionTest {
   private static Group group(Map<TopicPartition, OffsetAndMetadata> offsets) {
     Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> results = new HashMap<>();
     results.put(new org.apache.kafka.common.TopicPartition(TOPIC, 9), null);
-    offsets.forEach((partition, offset) -> results.put(KafkaTypes.kafka(partition), offset));
+    offsets.forEach((partition, offset) -> results.put(KafkaTypes.toKafka(partition), offset));
     return OffsetReads.group("g", GroupState.SIMPLE, results);
   }
 
@@ -73,9 +73,9 @@ class CommitDecisionTest {
     assertThat(decision.offsets())
         .isEqualTo(
             Map.of(
-                KafkaTypes.kafka(P0),
+                KafkaTypes.toKafka(P0),
                 stored,
-                KafkaTypes.kafka(P1),
+                KafkaTypes.toKafka(P1),
                 new OffsetAndMetadata(5, Optional.empty(), "m")));
   }
 
@@ -108,14 +108,14 @@ class CommitDecisionTest {
     List<CommitResult> results = decision.withRejections(facts(request), Map.of(P0, REJECTION));
     assertThat(results.get(0).outcome()).isEqualTo(CommitOutcome.FAILED);
     assertThat(results.get(0).error()).isSameAs(REJECTION);
-    assertThat(results.get(0).now()).isEqualTo(5);
+    assertThat(results.get(0).currentOffset()).isEqualTo(5);
     assertThat(results.get(1).outcome()).isEqualTo(CommitOutcome.COMMITTED);
   }
 
   @Test
   void partitionOfUnknownTopic_isExcludedFromOffsetFetch() {
     assertThat(
-            CommitDecision.readable(
+            CommitDecision.readablePartitions(
                 List.of(
                     EntryPrecheck.rejected(P0, WhenceException.of(ErrorReason.UNKNOWN_TOPIC, "u")),
                     EntryPrecheck.rejected(P1, WhenceException.of(ErrorReason.STALE_TOPIC, "s")))))

@@ -232,7 +232,7 @@ class GuardedCommitsIT {
     CommitResult result =
         commit(offsets, request("open", swap(0, new Expected.Offset(3), 4))).get(0);
     assertThat(result.failure().orElseThrow().reason()).isEqualTo(ErrorReason.CONFLICT);
-    assertThat(result.now()).isEqualTo(8);
+    assertThat(result.currentOffset()).isEqualTo(8);
   }
 
   /**
@@ -251,7 +251,7 @@ class GuardedCommitsIT {
     CommitResult result = commit(offsets, request("dead", write(0, 4))).get(0);
 
     assertThat(result.outcome()).isEqualTo(CommitOutcome.COMMITTED);
-    assertThat(result.before()).isEqualTo(3);
+    assertThat(result.previousOffset()).isEqualTo(3);
     assertThatThrownBy(dead::commitTransaction).isInstanceOf(ProducerFencedException.class);
     assertThat(committed(offsets, "dead", 0)).isEqualTo(4);
   }
@@ -271,7 +271,7 @@ class GuardedCommitsIT {
             request("queued", write(0, 4)));
 
     assertThat(replies)
-        .extracting(reply -> reply.results().get(0).before())
+        .extracting(reply -> reply.results().get(0).previousOffset())
         .containsExactly(1L, 2L, 2L, 2L);
     assertThat(replies)
         .extracting(reply -> reply.results().get(0).isApplied())

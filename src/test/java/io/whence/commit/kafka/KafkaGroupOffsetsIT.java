@@ -37,9 +37,9 @@ import io.whence.commit.reset.PlanLimits;
 import io.whence.commit.reset.PlanOutcome;
 import io.whence.commit.reset.PlannedOffset;
 import io.whence.commit.reset.PlannedReset;
+import io.whence.commit.reset.PreResetState;
 import io.whence.commit.reset.ResetApplier;
 import io.whence.commit.reset.ResetPlans;
-import io.whence.commit.reset.ResetStart;
 import io.whence.kafka.TopicIds;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -111,8 +111,8 @@ class KafkaGroupOffsetsIT {
                 "round-trip", entry(P0, 7, 3, "é meta", Expected.ANYTHING, false), write(1, 0)));
 
     assertThat(results).extracting(CommitResult::outcome).containsOnly(CommitOutcome.COMMITTED);
-    assertThat(results).extracting(CommitResult::before).containsOnly(-1L);
-    assertThat(results).extracting(CommitResult::now).containsExactly(7L, 0L);
+    assertThat(results).extracting(CommitResult::previousOffset).containsOnly(-1L);
+    assertThat(results).extracting(CommitResult::currentOffset).containsExactly(7L, 0L);
     Group group = offsets.group("round-trip").orElseThrow();
     assertThat(group.partitions()).containsExactly(P0, P1);
     CommittedOffset committed = group.offset(P0).orElseThrow();
@@ -123,7 +123,7 @@ class KafkaGroupOffsetsIT {
     assertThat(offsets.expiresAtMs(group, committed)).isEmpty();
     assertThat(offsets.history("round-trip", P0, 10, Cancellation.NONE))
         .singleElement()
-        .satisfies(change -> assertThat(change.after()).isEqualTo(7));
+        .satisfies(change -> assertThat(change.newOffset()).isEqualTo(7));
     assertThat(offsets.warnings()).isEmpty();
   }
 
@@ -166,7 +166,7 @@ class KafkaGroupOffsetsIT {
             ErrorReason.REGRESSION, ErrorReason.CONFLICT, ErrorReason.OFFSET_OUT_OF_RANGE);
     assertThat(results.get(1).failure().orElseThrow().metadata())
         .containsEntry("committed_offset", "5");
-    assertThat(results).extracting(CommitResult::now).containsOnly(5L);
+    assertThat(results).extracting(CommitResult::currentOffset).containsOnly(5L);
 
     List<CommitResult> allowed =
         commit(
@@ -175,7 +175,7 @@ class KafkaGroupOffsetsIT {
     assertThat(allowed)
         .extracting(CommitResult::outcome)
         .containsExactly(CommitOutcome.COMMITTED, CommitOutcome.COMMITTED, CommitOutcome.UNCHANGED);
-    assertThat(allowed).extracting(CommitResult::before).containsOnly(5L);
+    assertThat(allowed).extracting(CommitResult::previousOffset).containsOnly(5L);
     assertThat(committed(offsets, "guards", 0)).isEqualTo(2);
     assertThat(committed(offsets, "guards", 1)).isEqualTo(7);
   }
@@ -400,7 +400,7 @@ class KafkaGroupOffsetsIT {
         .containsExactly(
             tuple(
                 "reader-of-" + group, "127.0.0.1", List.of(P0, P1, new TopicPartition(TOPIC, 2))));
-    assertThat(membership.unsubscribed(List.of("retired", TOPIC))).containsExactly("retired");
+    assertThat(membership.unsubscribedTopics(List.of("retired", TOPIC))).containsExactly("retired");
   }
 
   private TopicPartition commitToNewTopic(String group) {
@@ -479,7 +479,7 @@ class KafkaGroupOffsetsIT {
     assertThat(offsets.group("delete").orElseThrow().partitions())
         .containsExactly(new TopicPartition(TOPIC, 2));
     assertThat(await(offsets.deleteOffsets("nobody", List.of(P0), Cancellation.NONE)))
-        .extracting(d -> d.before())
+        .extracting(d -> d.previousOffset())
         .containsExactly(-1L);
   }
 
@@ -603,7 +603,7 @@ class KafkaGroupOffsetsIT {
       KafkaGroupOffsets offsets, String topic, TopicId id, Set<String> wholeTopics) {
     List<PlannedReset> rows =
         IntStream.range(0, 2)
-            .mapToObj(i -> new ResetStart(new TopicPartition(topic, i), id, null))
+            .mapToObj(i -> new PreResetState(new TopicPartition(topic, i), id, null))
             .map(
                 start ->
                     new PlannedReset(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.commit.Group;
-import io.whence.commit.GroupsRead;
+import io.whence.commit.GroupReadResult;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.testkit.KafkaCluster;
@@ -51,7 +51,7 @@ class LostCoordinatorIT {
       cluster.broker(2).stop();
 
       await().atMost(LIMIT).until(() -> reportsOutage(offsets));
-      GroupsRead partial = offsets.groups(name -> true);
+      GroupReadResult partial = offsets.groups(name -> true);
       assertThat(partial.failures())
           .anySatisfy(
               failure -> assertThat(failure).hasMessageContaining("__consumer_offsets have no"));

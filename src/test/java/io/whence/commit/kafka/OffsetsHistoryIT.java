@@ -47,9 +47,11 @@ class OffsetsHistoryIT {
     commit(offsets, request("moved", anywhere(0, 2)));
 
     var histories = offsets.histories("moved", 4, Cancellation.NONE);
-    assertThat(histories.apply(P0)).extracting(OffsetChange::after).containsExactly(2L, 6L, 5L, 4L);
     assertThat(histories.apply(P0))
-        .extracting(OffsetChange::before)
+        .extracting(OffsetChange::newOffset)
+        .containsExactly(2L, 6L, 5L, 4L);
+    assertThat(histories.apply(P0))
+        .extracting(OffsetChange::previousOffset)
         .containsExactly(6L, 5L, 4L, 3L);
     assertThat(histories.apply(P0))
         .extracting(OffsetChange::changedAtMs)
@@ -68,9 +70,9 @@ class OffsetsHistoryIT {
     commit(offsets, request("removed", write(0, 8)));
 
     var histories = offsets.histories("removed", 5, Cancellation.NONE);
-    assertThat(histories.apply(P0)).extracting(OffsetChange::after).containsExactly(8L);
-    assertThat(histories.apply(P0)).extracting(OffsetChange::before).containsExactly(-1L);
-    assertThat(histories.apply(P1)).extracting(OffsetChange::after).containsExactly(4L);
+    assertThat(histories.apply(P0)).extracting(OffsetChange::newOffset).containsExactly(8L);
+    assertThat(histories.apply(P0)).extracting(OffsetChange::previousOffset).containsExactly(-1L);
+    assertThat(histories.apply(P1)).extracting(OffsetChange::newOffset).containsExactly(4L);
   }
 
   @Test
@@ -80,7 +82,7 @@ class OffsetsHistoryIT {
       commit(offsets, request(group, write(0, 4)));
       assertThat(offsets.history(group, P0, 5, Cancellation.NONE))
           .as(group)
-          .extracting(OffsetChange::after)
+          .extracting(OffsetChange::newOffset)
           .containsExactly(4L);
     }
     assertThat("polygenelubricants".hashCode()).isEqualTo(Integer.MIN_VALUE);

@@ -151,7 +151,7 @@ class LagOracleTest {
           lag.offsetLag(),
           lag.recordLag(),
           lag.nextUnread(),
-          lag.stalenessMs(),
+          lag.timeLagMs(),
           lag.spanMs(),
           lag.isFutureTimestamp(),
           lag.lostOffsets(),

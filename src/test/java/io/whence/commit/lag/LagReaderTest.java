@@ -52,7 +52,7 @@ class LagReaderTest {
 
     assertThat(lag.status()).isEqualTo(LagStatus.BEHIND);
     assertThat(lag.nextUnread()).map(RecordStamp::offset).hasValue(7L);
-    assertThat(lag.stalenessMs()).hasValue(950);
+    assertThat(lag.timeLagMs()).hasValue(950);
     assertThat(lag.spanMs()).hasValue(40);
     assertThat(lag.offsetLag()).hasValue(4);
     assertThat(lag.recordLag()).hasValue(2);
@@ -67,7 +67,7 @@ class LagReaderTest {
     assertThat(lag.status()).isEqualTo(LagStatus.AHEAD_OF_END);
     assertThat(lag.offsetLag()).hasValue(0);
     assertThat(lag.recordLag()).hasValue(0);
-    assertThat(lag.stalenessMs()).hasValue(0);
+    assertThat(lag.timeLagMs()).hasValue(0);
     assertThat(lag.aheadBy()).hasValue(100);
   }
 
@@ -82,7 +82,7 @@ class LagReaderTest {
     assertThat(lag.committedOffset()).hasValue(committed);
     assertThat(lag.offsetLag()).isEmpty();
     assertThat(lag.recordLag()).isEmpty();
-    assertThat(lag.stalenessMs()).isEmpty();
+    assertThat(lag.timeLagMs()).isEmpty();
     assertThat(lag.nextUnread()).isEmpty();
   }
 
@@ -99,7 +99,7 @@ class LagReaderTest {
   void steadyTraffic_timeLagIsTheAgeOfTheFirstUnreadRecord() {
     load(written().segment(0, batch(0, 100, i -> 10 * i)));
 
-    assertThat(lag(75, 1_000).stalenessMs()).hasValue(250);
+    assertThat(lag(75, 1_000).timeLagMs()).hasValue(250);
   }
 
   @Test
@@ -108,7 +108,7 @@ class LagReaderTest {
 
     PartitionLag lag = lag(50, DAY_MS);
 
-    assertThat(lag.stalenessMs()).hasValue(DAY_MS);
+    assertThat(lag.timeLagMs()).hasValue(DAY_MS);
     assertThat(lag.spanMs()).hasValue(DAY_MS);
     assertThat(lag.recordLag()).hasValue(150);
   }
@@ -120,7 +120,7 @@ class LagReaderTest {
 
     PartitionLag lag = lag(1, NOW_MS);
 
-    assertThat(lag.stalenessMs()).hasValue(0);
+    assertThat(lag.timeLagMs()).hasValue(0);
     assertThat(lag.isFutureTimestamp()).isTrue();
     assertThat(lag.spanMs()).hasValue(0);
     assertThat(lag(0, NOW_MS).isFutureTimestamp()).isFalse();
@@ -137,8 +137,8 @@ class LagReaderTest {
 
     assertThat(before.recordLag()).hasValue(8);
     assertThat(after.recordLag()).hasValue(18);
-    assertThat(before.stalenessMs()).hasValue(800);
-    assertThat(after.stalenessMs()).hasValue(1_800);
+    assertThat(before.timeLagMs()).hasValue(800);
+    assertThat(after.timeLagMs()).hasValue(1_800);
   }
 
   @ParameterizedTest
@@ -152,7 +152,7 @@ class LagReaderTest {
     assertThat(lag.status()).isEqualTo(LagStatus.CAUGHT_UP);
     assertThat(lag.offsetLag()).hasValue(1);
     assertThat(lag.recordLag()).hasValue(0);
-    assertThat(lag.stalenessMs()).hasValue(0);
+    assertThat(lag.timeLagMs()).hasValue(0);
     assertThat(lag.spanMs()).hasValue(0);
   }
 
@@ -166,7 +166,7 @@ class LagReaderTest {
     assertThat(committed.status()).isEqualTo(LagStatus.CAUGHT_UP);
     assertThat(committed.offsetLag()).hasValue(0);
     assertThat(committed.recordLag()).hasValue(0);
-    assertThat(committed.stalenessMs()).hasValue(0);
+    assertThat(committed.timeLagMs()).hasValue(0);
     assertThat(uncommitted.recordLag()).hasValue(1_463);
   }
 
@@ -188,7 +188,7 @@ class LagReaderTest {
     assertThat(lag.lostOffsets()).hasValue(2);
     assertThat(lag.offsetLag()).hasValue(2);
     assertThat(lag.recordLag()).hasValue(2);
-    assertThat(lag.stalenessMs()).hasValue(60);
+    assertThat(lag.timeLagMs()).hasValue(60);
   }
 
   @Test
@@ -199,7 +199,7 @@ class LagReaderTest {
 
     assertThat(lag.status()).isEqualTo(LagStatus.BEHIND);
     assertThat(lag.recordLag()).hasValue(2);
-    assertThat(lag.stalenessMs()).isEmpty();
+    assertThat(lag.timeLagMs()).isEmpty();
     assertThat(lag.spanMs()).isEmpty();
     assertThat(lag.isFutureTimestamp()).isFalse();
   }
@@ -218,7 +218,7 @@ class LagReaderTest {
     assertThat(lag.status()).isEqualTo(LagStatus.NO_OFFSET);
     assertThat(lag.committedOffset()).isEmpty();
     assertThat(lag.offsetLag()).isEmpty();
-    assertThat(lag.stalenessMs()).isEmpty();
+    assertThat(lag.timeLagMs()).isEmpty();
     assertThat(lag.bounds()).hasValue(log.log().bounds(READ_UNCOMMITTED));
   }
 

@@ -27,7 +27,7 @@ class LagSumTest {
     assertThat(sum.partitionCount()).isEqualTo(4);
     assertThat(sum.offsetLag()).isEqualTo(40);
     assertThat(sum.recordLag()).isEqualTo(10);
-    assertThat(sum.maxStalenessMs()).hasValue(600);
+    assertThat(sum.maxTimeLagMs()).hasValue(600);
     assertThat(sum.maxSpanMs()).hasValue(590);
     assertThat(sum.partitionsWithoutOffset()).isEqualTo(2);
   }
@@ -36,7 +36,7 @@ class LagSumTest {
   void noPartitions_totalLagIsZeroAndTimeLagIsAbsent() {
     assertThat(sum.partitionCount()).isZero();
     assertThat(sum.offsetLag()).isZero();
-    assertThat(sum.maxStalenessMs()).isEmpty();
+    assertThat(sum.maxTimeLagMs()).isEmpty();
     assertThat(sum.maxSpanMs()).isEmpty();
   }
 
@@ -76,7 +76,7 @@ class LagSumTest {
     sum.add(behind(LagStatus.BEHIND, 40, new LogBounds(0, 100), -1, 950));
 
     assertThat(sum.offsetLag()).isEqualTo(60);
-    assertThat(sum.maxStalenessMs()).isEmpty();
+    assertThat(sum.maxTimeLagMs()).isEmpty();
     assertThat(sum.maxSpanMs()).isEmpty();
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whence.commit.Commits;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
-import io.whence.commit.GroupsRead;
+import io.whence.commit.GroupReadResult;
 import io.whence.commit.reset.FixedLogs;
 import io.whence.log.TestLogs;
 import io.whence.model.Cancellation;
@@ -68,7 +68,7 @@ class LagSurveyTest {
   private LagSurvey survey(List<WhenceException> failures, Group... groups) {
     return new LagSurvey(
         logs,
-        () -> new GroupsRead(List.of(groups), failures),
+        () -> new GroupReadResult(List.of(groups), failures),
         new LagMonitor(() -> Instant.ofEpochMilli(NOW_MS)));
   }
 
@@ -99,7 +99,7 @@ class LagSurveyTest {
                     new TopicLag("b", "orders", 0, 0, 0, CAUGHT_UP, TopicLag.Assignment.NONE)),
                 1,
                 0,
-                PollTotals.NO_TIMESTAMP));
+                PollTotals.NO_TIMESTAMP_MESSAGE));
   }
 
   @Test

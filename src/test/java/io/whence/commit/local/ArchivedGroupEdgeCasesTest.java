@@ -95,8 +95,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   @Test
-  void lastConsumerOffsetsPartitionNotArchived_lookupOfGroupStoredThereFails()
-      throws IOException {
+  void lastConsumerOffsetsPartitionNotArchived_lookupOfGroupStoredThereFails() throws IOException {
     Directories.delete(archive.resolve("__consumer_offsets-3"));
     Files.delete(archive.resolve(OffsetCheckpoint.RECOVERY_POINT));
     Files.delete(archive.resolve(OffsetCheckpoint.HIGH_WATERMARK));

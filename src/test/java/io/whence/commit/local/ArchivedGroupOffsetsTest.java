@@ -111,9 +111,9 @@ class ArchivedGroupOffsetsTest {
     List<OffsetChange> changes =
         offsets.history("g1", new TopicPartition("t1", 0), 100, Cancellation.NONE);
     assertThat(changes).isNotEmpty();
-    assertThat(changes.get(0).after()).isEqualTo(75_423);
+    assertThat(changes.get(0).newOffset()).isEqualTo(75_423);
     for (int i = 0; i + 1 < changes.size(); i++) {
-      assertThat(changes.get(i).before()).isEqualTo(changes.get(i + 1).after());
+      assertThat(changes.get(i).previousOffset()).isEqualTo(changes.get(i + 1).newOffset());
     }
     assertThat(offsets.history("g1", new TopicPartition("gone", 0), 100, Cancellation.NONE))
         .isEmpty();

@@ -92,7 +92,7 @@ class EmbeddedGroupOffsetsTest {
     dir.commit(GROUP, entry(0, 500));
     CommitResult rewound = dir.commit(GROUP, entry(0, 10));
     assertRejected(rewound, ErrorReason.REGRESSION);
-    assertThat(rewound.now()).isEqualTo(500);
+    assertThat(rewound.currentOffset()).isEqualTo(500);
     assertThat(rewound.failure().orElseThrow().metadata()).containsEntry("committed_offset", "500");
     CommitEntry rewind = allowing(entry(0, 10), true, false);
     assertRejected(

@@ -33,16 +33,16 @@ class ExpiryRuleTest {
   @Test
   void standaloneConsumerGroup_eachOffsetExpiresOneRetentionPeriodAfterItsCommit() {
     Group group = group(GroupState.SIMPLE);
-    assertThat(RULE.expired(group, 999)).isEmpty();
-    assertThat(RULE.expired(group, 1_000)).containsExactly(BOTH_PARTITIONS.get(0));
-    assertThat(RULE.expired(group, 1_200)).isEqualTo(BOTH_PARTITIONS);
+    assertThat(RULE.expiredPartitions(group, 999)).isEmpty();
+    assertThat(RULE.expiredPartitions(group, 1_000)).containsExactly(BOTH_PARTITIONS.get(0));
+    assertThat(RULE.expiredPartitions(group, 1_200)).isEqualTo(BOTH_PARTITIONS);
   }
 
   @Test
   void emptyClassicGroup_allOffsetsExpireOneRetentionPeriodAfterLastMemberLeft() {
     Group group = group(new GroupState(GroupKind.CLASSIC, 0, 2_000));
-    assertThat(RULE.expired(group, 2_499)).isEmpty();
-    assertThat(RULE.expired(group, 2_500)).isEqualTo(BOTH_PARTITIONS);
+    assertThat(RULE.expiredPartitions(group, 2_499)).isEmpty();
+    assertThat(RULE.expiredPartitions(group, 2_500)).isEqualTo(BOTH_PARTITIONS);
   }
 
   @Test
@@ -50,7 +50,7 @@ class ExpiryRuleTest {
     for (GroupState state :
         List.of(new GroupState(GroupKind.CLASSIC, 2, 0), GroupState.UNREADABLE)) {
       Group group = group(state);
-      assertThat(RULE.expired(group, Long.MAX_VALUE)).isEmpty();
+      assertThat(RULE.expiredPartitions(group, Long.MAX_VALUE)).isEmpty();
       assertThat(RULE.expiresAtMs(group, committed(500, -1))).isEmpty();
     }
   }
@@ -64,6 +64,6 @@ class ExpiryRuleTest {
   @Test
   void unlimitedRetention_offsetsNeverExpire() {
     ExpiryRule unlimited = new ExpiryRule(Duration.ofMillis(Long.MAX_VALUE));
-    assertThat(unlimited.expired(group(GroupState.SIMPLE), Long.MAX_VALUE)).isEmpty();
+    assertThat(unlimited.expiredPartitions(group(GroupState.SIMPLE), Long.MAX_VALUE)).isEmpty();
   }
 }

@@ -97,7 +97,7 @@ class OffsetsCompactionTest {
         fillSegments();
         groups.offsets.compact();
         assertThat(recordsOf("b")).as("after %s days", i).isEqualTo(1 - i);
-        groups.clock.advance(OffsetsCompaction.TOMBSTONE_MS + 1);
+        groups.clock.advance(OffsetsCompaction.TOMBSTONE_RETENTION_MS + 1);
       }
       groups.reopen();
       assertThat(groups.offsets.group("b")).isEmpty();
@@ -226,8 +226,8 @@ class OffsetsCompactionTest {
     List<OffsetChange> offsetChanges =
         changes(group).computeIfAbsent(partition, p -> new ArrayList<>());
     long before =
-        offsetChanges.isEmpty() ? -1 : offsetChanges.get(offsetChanges.size() - 1).after();
-    assertThat(result.before()).isEqualTo(before);
+        offsetChanges.isEmpty() ? -1 : offsetChanges.get(offsetChanges.size() - 1).newOffset();
+    assertThat(result.previousOffset()).isEqualTo(before);
     boolean unchanged = before == entry.nextOffset();
     assertThat(result.outcome())
         .isEqualTo(unchanged ? CommitOutcome.UNCHANGED : CommitOutcome.COMMITTED);
@@ -259,7 +259,7 @@ class OffsetsCompactionTest {
       List<OffsetChange> offsetChanges,
       Map<TopicPartition, CommittedOffset> found) {
     TopicPartition key = new TopicPartition(TOPIC, partition);
-    long offset = offsetChanges.get(offsetChanges.size() - 1).after();
+    long offset = offsetChanges.get(offsetChanges.size() - 1).newOffset();
     assertThat(found.get(key).nextOffset()).isEqualTo(offset);
     assertThat(found.get(key).metadata()).isEqualTo("at " + offset);
     assertThat(found.get(key).commitTimeMs()).isEqualTo(commitTimes.get(group).get(partition));

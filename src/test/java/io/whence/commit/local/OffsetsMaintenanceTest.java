@@ -141,7 +141,7 @@ class OffsetsMaintenanceTest {
       CommitRequest dryRun =
           new CommitRequest(
               GROUP, List.of(entry(0, 5)), "", false, true, "tester", ChangeCause.COMMIT);
-      assertThat(dir.commit(dryRun).results().get(0).now()).isEqualTo(5);
+      assertThat(dir.commit(dryRun).results().get(0).currentOffset()).isEqualTo(5);
       assertThat(dir.source.internalTopic(OffsetsTopic.NAME)).isEmpty();
     }
   }

@@ -99,10 +99,10 @@ class ResetApplierTest {
     assertThat(request.requestId()).isEqualTo(plan.id());
     assertThat(request.writer()).isEqualTo("me");
     assertThat(request.cause()).isEqualTo(ChangeCause.RESET);
-    assertThat(committed(P0).orElseThrow().epoch()).isZero();
+    assertThat(committed(P0).orElseThrow().storedLeaderEpoch()).isZero();
     assertThat(committed(P0).orElseThrow().metadata()).isEmpty();
-    assertThat(committed(P0).orElseThrow().id()).isEqualTo(NEW_ID);
-    assertThat(committed(P1).orElseThrow().epoch()).isEqualTo(3);
+    assertThat(committed(P0).orElseThrow().storedTopicId()).isEqualTo(NEW_ID);
+    assertThat(committed(P1).orElseThrow().storedLeaderEpoch()).isEqualTo(3);
     assertThat(committed(P1).orElseThrow().metadata()).isEqualTo("kept");
   }
 
@@ -296,7 +296,7 @@ class ResetApplierTest {
     ResetPlan plan = plan(TO_2, P1);
 
     assertThat(apply(plan, NONE)).containsExactly(new AppliedReset(P1, -1, 2));
-    assertThat(committed(P1).orElseThrow().id()).isEqualTo(NEW_ID);
+    assertThat(committed(P1).orElseThrow().storedTopicId()).isEqualTo(NEW_ID);
   }
 
   @Test

@@ -31,7 +31,7 @@ class ResetPlansTest {
         .mapToObj(
             p ->
                 PlannedReset.skip(
-                    new ResetStart(new TopicPartition("t", p), null, null), null, "", List.of()))
+                    new PreResetState(new TopicPartition("t", p), null, null), null, "", List.of()))
         .toList();
   }
 

@@ -44,7 +44,7 @@ class BrokerClientTest {
     while (client.metadata().fetch().nodeById(1) == null || !client.ready(broker.node())) {
       assertThat(cluster.nowMs()).as("connected in time").isLessThan(endMs);
       client.poll(20);
-      client.requireLogin();
+      client.throwIfLoginRejected();
     }
     List<ClientResponse> responses = new ArrayList<>();
     client.send(broker.node(), request(), (int) TIMEOUT.toMillis(), responses::add);

@@ -111,7 +111,8 @@ class LeaderMetadataTest {
     "TOPIC_AUTHORIZATION_FAILED,NOT_AUTHORIZED",
     "LEADER_NOT_AVAILABLE,LEADER_UNAVAILABLE"
   })
-  void leaderLookup_topicHasErrorCodeInMetadata_returnsCorrespondingError(Errors error, ErrorReason reason) {
+  void leaderLookup_topicHasErrorCodeInMetadata_returnsCorrespondingError(
+      Errors error, ErrorReason reason) {
     update(topic(error, Uuid.ZERO_UUID, -1, -1));
 
     assertThat(fault(T0, ID).reason()).isEqualTo(reason);

@@ -87,7 +87,8 @@ class BackfillLogTest {
   }
 
   @Test
-  void compactionGapBetweenBackfilledAndExistingRecords_allRecordsAreReadableAfterReopen() throws IOException {
+  void compactionGapBetweenBackfilledAndExistingRecords_allRecordsAreReadableAfterReopen()
+      throws IOException {
     try (Follower replica = partialReplica()) {
       assertThat(replica.log().prepend(stage(replica, leaderBatches(1)[0], leaderBatches(1)[52])))
           .isTrue();
@@ -97,7 +98,8 @@ class BackfillLogTest {
   }
 
   @Test
-  void crashWhileMovingBackfilledSegments_replicaIsIntactAndBackfillCanBeRetried() throws IOException {
+  void crashWhileMovingBackfilledSegments_replicaIsIntactAndBackfillCanBeRetried()
+      throws IOException {
     try (Follower replica = partialReplica()) {
       stage(replica, leaderBatches(1)).close();
     }
@@ -174,7 +176,8 @@ class BackfillLogTest {
   }
 
   @Test
-  void backfillInSmallChunks_restoresAllRecordsDespiteSplitBatchesAndOffsetGaps() throws IOException {
+  void backfillInSmallChunks_restoresAllRecordsDespiteSplitBatchesAndOffsetGaps()
+      throws IOException {
     byte[][] batches = leaderBatches(1);
     try (Follower replica = partialReplica()) {
       for (long first = REPLICA_START; first > 0; ) {

@@ -75,7 +75,7 @@ class FollowedCompactionTest {
   static LeaderRecords leader(LongPredicate leaderHas, boolean isFromReplicatedLog) {
     return new LeaderRecords() {
       @Override
-      public boolean has(long offset, long timestampMs) {
+      public boolean containsRecord(long offset, long timestampMs) {
         return leaderHas.test(offset);
       }
 
@@ -97,7 +97,8 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void recordsCompactedOnLeader_areRemovedFromReplicaAndStayRemovedAfterReopen() throws IOException {
+  void recordsCompactedOnLeader_areRemovedFromReplicaAndStayRemovedAfterReopen()
+      throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 100, new Random(SEED));
       Map<IsolationLevel, List<Long>> before = contents(follower);
@@ -157,13 +158,14 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void leaderTimesOutDuringDivergenceCheck_compactionThrowsAndRemovesNoRecords() throws IOException {
+  void leaderTimesOutDuringDivergenceCheck_compactionThrowsAndRemovesNoRecords()
+      throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3));
       LeaderRecords unresponsiveLeader =
           new LeaderRecords() {
             @Override
-            public boolean has(long offset, long timestampMs) {
+            public boolean containsRecord(long offset, long timestampMs) {
               return false;
             }
 

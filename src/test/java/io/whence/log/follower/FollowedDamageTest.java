@@ -155,7 +155,8 @@ class FollowedDamageTest {
   }
 
   @Test
-  void leaderReportsStaleLastStableOffset_commitMarkerStillMakesRecordsVisible() throws IOException {
+  void leaderReportsStaleLastStableOffset_commitMarkerStillMakesRecordsVisible()
+      throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2));
       follower.appendWith(0, BatchBuilder.commit(2, 7, 1, 3));
@@ -168,7 +169,8 @@ class FollowedDamageTest {
   }
 
   @Test
-  void transactionMarkerRemovedByCompaction_outcomeIsUnknownOnlyForThatTransaction() throws IOException {
+  void transactionMarkerRemovedByCompaction_outcomeIsUnknownOnlyForThatTransaction()
+      throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2));
       follower.appendWith(0, batch(2, 3));

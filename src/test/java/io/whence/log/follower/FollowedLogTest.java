@@ -267,7 +267,8 @@ class FollowedLogTest {
   }
 
   @Test
-  void timestampWatch_firesWhenTimestampIsReachedAndWhenReachedAgainAfterTruncation() throws IOException {
+  void timestampWatch_firesWhenTimestampIsReachedAndWhenReachedAgainAfterTruncation()
+      throws IOException {
     List<String> notifications = new ArrayList<>();
     try (Follower follower = Follower.open(directory, 0)) {
       follower.log().watch(100, () -> notifications.add("notified"));
@@ -296,7 +297,8 @@ class FollowedLogTest {
   }
 
   @Test
-  void timestampWatch_firesWhenLastStableOffsetAdvancesAndWhenLogIsClosedForDeletion() throws IOException {
+  void timestampWatch_firesWhenLastStableOffsetAdvancesAndWhenLogIsClosedForDeletion()
+      throws IOException {
     List<Long> notifications = new ArrayList<>();
     Follower follower = Follower.open(directory, 5);
     FollowedLog log = follower.log();
@@ -336,7 +338,7 @@ class FollowedLogTest {
       for (long offset = 0; offset < 100; offset++) {
         follower.append(batch(offset, 1_000 - offset));
       }
-      follower.log().snapshot().segment(0).slot().drop();
+      follower.log().snapshot().segment(0).slot().evict();
       follower.log().raiseStart(5);
       SegmentView firstSegment = follower.log().snapshot().segment(0);
       TimelineHit hit = new TimelineHit();

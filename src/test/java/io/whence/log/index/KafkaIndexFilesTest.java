@@ -181,7 +181,8 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void repair_oneIndexMissingAndOneCorrupt_rewritesBothAndReportsOnlyCorruptFile() throws IOException {
+  void repair_oneIndexMissingAndOneCorrupt_rewritesBothAndReportsOnlyCorruptFile()
+      throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(5, 1);
     for (int i = 5; i < 9; i++) {
       builder.add(batch(i, i, 70, i));
@@ -242,7 +243,7 @@ class KafkaIndexFilesTest {
   }
 
   private static BatchStats batch(long baseOffset, long lastOffset, int size, long headerMaxMs) {
-    return new BatchStats.Timestamps(TimestampType.CREATE_TIME, 0)
+    return new BatchStats.TimestampAccumulator(TimestampType.CREATE_TIME, 0)
         .toStats(baseOffset, lastOffset, size, headerMaxMs, TransactionEvent.NONE);
   }
 }

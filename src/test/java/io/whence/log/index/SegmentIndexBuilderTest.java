@@ -204,7 +204,8 @@ class SegmentIndexBuilderTest {
     for (int i = 0; i < times.length; i++) {
       times[i] = random.nextInt(6) == 0 ? -1 : random.nextInt(1000);
     }
-    BatchStats.Timestamps timestamps = new BatchStats.Timestamps(TimestampType.CREATE_TIME, 0);
+    BatchStats.TimestampAccumulator timestamps =
+        new BatchStats.TimestampAccumulator(TimestampType.CREATE_TIME, 0);
     for (long timestampMs : times) {
       timestamps.add(0, timestampMs);
     }
@@ -222,7 +223,8 @@ class SegmentIndexBuilderTest {
   }
 
   private static BatchStats batch(SegmentIndexBuilder builder, int offsets, long... timesMs) {
-    BatchStats.Timestamps timestamps = new BatchStats.Timestamps(TimestampType.CREATE_TIME, 0);
+    BatchStats.TimestampAccumulator timestamps =
+        new BatchStats.TimestampAccumulator(TimestampType.CREATE_TIME, 0);
     long maxMs = -1;
     for (long timestampMs : timesMs) {
       timestamps.add(0, timestampMs);
@@ -279,7 +281,7 @@ class SegmentIndexBuilderTest {
               List.of(blocks.firstBatchRelativeLastOffset(block), blocks.headerMaxMs(block)),
               List.of(blocks.relativeHeaderMaxOffset(block), blocks.isTransactional(block)),
               List.of(blocks.minMs(block), blocks.maxMs(block)),
-              List.of(blocks.recordCount(block), blocks.timedCount(block))));
+              List.of(blocks.recordCount(block), blocks.timestampedCount(block))));
     }
     return all;
   }

@@ -127,7 +127,8 @@ class StoredBlocksTest {
   }
 
   @Test
-  void snapshotTakenBeforeLogStartAdvances_isReadableUntilSegmentFilesAreDeleted() throws IOException {
+  void snapshotTakenBeforeLogStartAdvances_isReadableUntilSegmentFilesAreDeleted()
+      throws IOException {
     try (LeaderLogFixture testLog = open()) {
       LogSnapshot before = testLog.snapshot();
       List<OracleRecord> records = List.copyOf(testLog.records);

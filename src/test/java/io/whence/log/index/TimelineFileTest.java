@@ -124,8 +124,7 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void open_timelineFilesMissing_doesNotScanInactiveSegments(boolean crashed)
-      throws IOException {
+  void open_timelineFilesMissing_doesNotScanInactiveSegments(boolean crashed) throws IOException {
     try (LeaderLogFixture testLog = open()) {
       if (!crashed) {
         testLog.close();
@@ -266,7 +265,8 @@ class TimelineFileTest {
   }
 
   @Test
-  void recovery_logStartOffsetAdvanceLostInCrash_earlierRecordsAreReadableAgain() throws IOException {
+  void recovery_logStartOffsetAdvanceLostInCrash_earlierRecordsAreReadableAgain()
+      throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(9, 1, 5);
       testLog.append(3, 7);

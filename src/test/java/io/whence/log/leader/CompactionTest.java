@@ -322,7 +322,8 @@ class CompactionTest {
   }
 
   @Test
-  void compact_detectsCorruptSegment_failsWithDamagedLogErrorAndLeavesLogUnchanged() throws IOException {
+  void compact_detectsCorruptSegment_failsWithDamagedLogErrorAndLeavesLogUnchanged()
+      throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       List<Long> bases = log.fixture.baseOffsets();

@@ -80,7 +80,7 @@ class LeaderLogRegressionTest {
       Resolution result = resolve(log, new AtOrAfter(0));
       assertThat(result.outcome()).isEqualTo(Outcome.EMPTY);
       assertThat(result.bounds().endOffset()).isEqualTo(10);
-      assertThat(result.startCut()).isTrue();
+      assertThat(result.affectedByDeletion()).isTrue();
     }
   }
 

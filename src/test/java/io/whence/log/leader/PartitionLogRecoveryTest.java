@@ -159,7 +159,8 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void recovery_corruptInactiveSegment_leavesFileUnchangedAndOnlyAffectedLookupsFail() throws IOException {
+  void recovery_corruptInactiveSegment_leavesFileUnchangedAndOnlyAffectedLookupsFail()
+      throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 40; i++) {
         testLog.append(1000 + i, 1000 + i);
@@ -185,7 +186,8 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void recovery_corruptBatchBelowRecoveryPoint_reportsCorruptionAndStillAcceptsAppends() throws IOException {
+  void recovery_corruptBatchBelowRecoveryPoint_reportsCorruptionAndStillAcceptsAppends()
+      throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       for (int i = 0; i < 20; i++) {
         testLog.append(1000 + i, 1000 + i);
@@ -267,7 +269,8 @@ class PartitionLogRecoveryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void recovery_emptyLastSegmentOverlapsPreviousSegment_deletesEmptySegment(boolean crashed) throws IOException {
+  void recovery_emptyLastSegmentOverlapsPreviousSegment_deletesEmptySegment(boolean crashed)
+      throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 2048)) {
       for (int i = 0; i < 6; i++) {
         testLog.append(1000 + i, 900 + i);
@@ -291,7 +294,8 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void recovery_largeLogAfterCrash_scansOnlyDataWrittenSinceLastIndexCheckpoint() throws IOException {
+  void recovery_largeLogAfterCrash_scansOnlyDataWrittenSinceLastIndexCheckpoint()
+      throws IOException {
     try (LeaderLogFixture testLog =
         LeaderLogFixture.open(directory, "max.message.bytes", 2 << 20)) {
       byte[] payload = new byte[1 << 20];

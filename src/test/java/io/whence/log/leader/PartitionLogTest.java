@@ -27,7 +27,8 @@ class PartitionLogTest {
 
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void append_withEachCompressionCodec_recordsAreReadableAfterRestartOrCrash(CompressionCodec codec) {
+  void append_withEachCompressionCodec_recordsAreReadableAfterRestartOrCrash(
+      CompressionCodec codec) {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "index.interval.bytes", 100)) {
       testLog.codec = codec;
       testLog.append(500);

@@ -91,12 +91,12 @@ class CompleteTimelinesTest extends PreloadFixture {
         .startsWith("3 of 5 segments across all sources are in memory only for timestamp lookups");
     log.assertExact();
     events.clear();
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
     assertThat(events).as("a stable plan loads nothing").isEmpty();
 
     log.trim(log.baseOffsets().get(2) + 700);
     log.assertExact();
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
     assertThat(bytesInMemory(logs)).isLessThanOrEqualTo(budget);
     log.assertExact();
   }
@@ -115,7 +115,7 @@ class CompleteTimelinesTest extends PreloadFixture {
     logs.remove(1).close();
     log.trim(log.baseOffsets().get(1));
     log.disk.resetReadBytes();
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
 
     assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
     assertThat(log.disk.readBytes()).isZero();
@@ -134,7 +134,7 @@ class CompleteTimelinesTest extends PreloadFixture {
     assertTimestampLookupsInMemory(log);
     assertThat(offsetOrigins(log)).startsWith(Origin.LOG_SCAN).endsWith(Origin.MEMORY);
     log.assertExact();
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
     assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
 
     log.disk.resetReadBytes();
@@ -155,7 +155,7 @@ class CompleteTimelinesTest extends PreloadFixture {
       throws IOException, InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
     FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
-    open(loadAllOptions(1 << 20)).loadNext(NOW_MS);
+    open(loadAllOptions(1 << 20)).runPass(NOW_MS);
     Path first = log.file(0, ".timeline.upgraded");
     Path second = log.file(log.baseOffsets().get(1), ".timeline.upgraded");
     closeAll();
@@ -164,7 +164,7 @@ class CompleteTimelinesTest extends PreloadFixture {
 
     Preload preload = open(loadAllOptions(1 << 20));
     log.assertExact();
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
 
     assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
     log.assertExact();
@@ -180,8 +180,8 @@ class CompleteTimelinesTest extends PreloadFixture {
     Files.write(log.file(0, ".log"), bytes);
 
     Preload preload = open(loadAllOptions(1 << 20));
-    preload.loadNext(NOW_MS);
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
+    preload.runPass(NOW_MS);
 
     assertThat(events).containsOnlyOnce("failed 0 DAMAGED_LOG");
     assertThat(timelines(log))

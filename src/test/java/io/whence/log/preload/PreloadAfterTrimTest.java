@@ -38,7 +38,8 @@ class PreloadAfterTrimTest extends PreloadFixture {
   }
 
   @Test
-  void logStartAdvancesDuringIndexPreload_loadedIndexExcludesDeletedRecords() throws InterruptedException {
+  void logStartAdvancesDuringIndexPreload_loadedIndexExcludesDeletedRecords()
+      throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 4, 1000);
     open(new PreloadOptions(1 << 20, PreloadOptions.Mode.LAZY, 0));
     assertThat(loadedBases(log)).hasSize(1);
@@ -64,7 +65,7 @@ class PreloadAfterTrimTest extends PreloadFixture {
           }
         });
 
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
 
     assertThat(log.snapshot().logStartOffset()).isEqualTo(2);
     assertServedFromMemory(log);
@@ -105,7 +106,7 @@ class PreloadAfterTrimTest extends PreloadFixture {
     while (testLog.baseOffsets().size() < 2) {
       testLog.append(LongStream.range(0, 500).map(k -> 1000 + k).toArray());
     }
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
     assertServedFromMemory(testLog);
     closeAll();
   }
@@ -128,7 +129,7 @@ class PreloadAfterTrimTest extends PreloadFixture {
       testLog.append(LongStream.range(0, 5000).map(k -> 1000 + k % 200).toArray());
     }
 
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
 
     assertServedFromMemory(testLog);
     testLog.reopen();

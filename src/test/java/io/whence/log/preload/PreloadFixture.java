@@ -31,27 +31,27 @@ abstract class PreloadFixture {
   /** Records the preload events. */
   final class Listener implements PreloadEvents {
     @Override
-    public void progressed(String source, int loaded, int wanted, long bytes) {
+    public void onProgress(String source, int loaded, int wanted, long bytes) {
       events.add("progressed " + source + " " + loaded + "/" + wanted);
     }
 
     @Override
-    public void loaded(TopicPartition partition, long baseOffset) {
+    public void onLoaded(TopicPartition partition, long baseOffset) {
       events.add("loaded " + baseOffset);
     }
 
     @Override
-    public void dropped(TopicPartition partition, long baseOffset) {
+    public void onEvicted(TopicPartition partition, long baseOffset) {
       events.add("dropped " + baseOffset);
     }
 
     @Override
-    public void failed(TopicPartition partition, long baseOffset, WhenceException failure) {
+    public void onLoadFailed(TopicPartition partition, long baseOffset, WhenceException failure) {
       events.add("failed " + baseOffset + " " + failure.reason());
     }
 
     @Override
-    public void rebuilt(Path log) {
+    public void onIndexRebuilt(Path log) {
       events.add("rebuilt " + log.getFileName());
     }
   }

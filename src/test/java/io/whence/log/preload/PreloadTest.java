@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class PreloadTest extends PreloadFixture {
   @Test
-  void startup_largeMemoryBudget_loadsAllTimeIndexesAndReportsProgress() throws InterruptedException {
+  void startup_largeMemoryBudget_loadsAllTimeIndexesAndReportsProgress()
+      throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 30, 1000);
 
     Preload preload = open(loadAllOptions(1 << 20));
@@ -46,7 +47,8 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void startup_smallMemoryBudget_loadsOnlyNewestTimeIndexesAcrossAllLogs() throws InterruptedException {
+  void startup_smallMemoryBudget_loadsOnlyNewestTimeIndexesAcrossAllLogs()
+      throws InterruptedException {
     LeaderLogFixture older = closedLog("a", 10, 1000);
     LeaderLogFixture newer = closedLog("b", 10, 1_000_000);
     open(loadAllOptions(1 << 20));
@@ -82,7 +84,7 @@ class PreloadTest extends PreloadFixture {
     while (log.baseOffsets().size() < 14) {
       log.append(5000, 5001, 5002);
     }
-    while (preload.loadNext(NOW_MS)) {}
+    while (preload.runPass(NOW_MS)) {}
 
     assertThat(loadedBases(log)).doesNotContain(0L).containsAll(log.baseOffsets().subList(8, 14));
     assertThat(events).contains("dropped 0");
@@ -90,7 +92,7 @@ class PreloadTest extends PreloadFixture {
     log.assertExact();
 
     log.trim(log.baseOffsets().get(7));
-    while (preload.loadNext(NOW_MS)) {}
+    while (preload.runPass(NOW_MS)) {}
 
     assertThat(loadedBases(log)).isEqualTo(log.baseOffsets());
     assertThat(preload.status().unloadedCount()).isZero();
@@ -110,7 +112,7 @@ class PreloadTest extends PreloadFixture {
     SegmentView segment = log.snapshot().views().get(4);
     long ms = segment.index().timestamps().minMs();
     assertThat(search(log, ms)).isEqualTo(TimelineSearch.Result.NOT_LOADED);
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
     assertThat(search(log, ms)).isEqualTo(TimelineSearch.Result.FOUND);
     assertThat(loadedBases(log)).hasSize(2);
     closeAll();
@@ -128,7 +130,7 @@ class PreloadTest extends PreloadFixture {
     assertThat(loadedBases(recent)).hasSize(5);
     assertThat(loadedBases(old)).as("only the active segment").hasSize(1);
     assertThat(preload.status().initialLoadFinished()).isTrue();
-    while (preload.loadNext(NOW_MS)) {}
+    while (preload.runPass(NOW_MS)) {}
     assertThat(loadedBases(old)).hasSize(5);
     closeAll();
   }
@@ -157,7 +159,7 @@ class PreloadTest extends PreloadFixture {
 
     assertThat(preload.reserve((1 << 20) - loadedBytes / 2)).isFalse();
     assertThat(preload.reserve(1000)).isTrue();
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
 
     assertThat(preload.status().loadedBytes()).isEqualTo(loadedBytes + 1000);
     assertThat(loadedBases(log)).hasSize(6);
@@ -181,8 +183,8 @@ class PreloadTest extends PreloadFixture {
         .as("startup does not wait for a scan")
         .isEqualTo(2);
     assertThat(preload.warning()).isPresent();
-    preload.loadNext(NOW_MS);
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
+    preload.runPass(NOW_MS);
     assertThat(events)
         .contains("rebuilt " + log.file(bases.get(1), ".log").getFileName())
         .contains("loaded " + bases.get(1))
@@ -200,14 +202,14 @@ class PreloadTest extends PreloadFixture {
     Files.delete(log.file(0, ".timeline"));
     Preload preload = open(loadAllOptions(1 << 20));
     log.disk.failsReads = true;
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
     assertThat(events).contains("failed 0 STORAGE_ERROR");
     log.disk.failsReads = false;
-    preload.loadNext(NOW_MS);
+    preload.runPass(NOW_MS);
     assertThat(loadedBases(log)).as("not retried during the backoff").doesNotContain(0L);
 
     for (int i = 0; i < 10; i++) {
-      preload.loadNext(NOW_MS);
+      preload.runPass(NOW_MS);
     }
 
     assertThat(loadedBases(log)).hasSize(3);
@@ -217,7 +219,8 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   @Tag(Tags.SLOW)
-  void randomAppendsAndDeletions_preloadedIndexesNeverExceedMemoryBudget() throws InterruptedException {
+  void randomAppendsAndDeletions_preloadedIndexesNeverExceedMemoryBudget()
+      throws InterruptedException {
     long seed = System.nanoTime();
     System.out.println("PreloadTest seed=" + seed);
     Random random = new Random(seed);
@@ -234,7 +237,7 @@ class PreloadTest extends PreloadFixture {
     for (int i = 0; i < 300; i++) {
       LeaderLogFixture log = logs.get(random.nextInt(logs.size()));
       applyRandomChange(log, random);
-      preload.loadNext(NOW_MS);
+      preload.runPass(NOW_MS);
       assertThat(bytesInMemory(logs)).as("round %d", i).isLessThanOrEqualTo(budget);
       assertNewestFirst();
       if (i % 20 == 0) {
@@ -305,7 +308,7 @@ class PreloadTest extends PreloadFixture {
                 int count = 0;
                 while (!done.get()) {
                   SegmentView view = views.get(random.nextInt(views.size() - 1));
-                  if (view.slot().drop()) {
+                  if (view.slot().evict()) {
                     count++;
                   } else {
                     StoredBlocks stored = (StoredBlocks) view.index().blocks();
@@ -328,7 +331,8 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void startup_overThousandSegments_readsOnlyBatchHeadersAndActiveSegment() throws InterruptedException {
+  void startup_overThousandSegments_readsOnlyBatchHeadersAndActiveSegment()
+      throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 1010, 1000);
 
     log.disk.resetReadBytes();

@@ -87,7 +87,7 @@ class LogWatchersTest {
     watch("a", 100);
     watch("b", Long.MAX_VALUE);
 
-    testLog.log().abandon();
+    testLog.log().closeForDeletion();
 
     assertThat(notified).containsExactly("a", "b");
   }

@@ -44,7 +44,7 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void callsWaitingForDisk_doNotDelayInMemoryCallsOnAnyConnection() {
-    send(busyConnection, "files", 2 * LoopQueue.MAX_AT_WORKERS);
+    send(busyConnection, "files", 2 * LoopQueue.MAX_WORKER_TASKS);
     loop.runLoop();
 
     List<RecordedResponses> otherConnection = send(quietConnection, "memory", 2);
@@ -60,12 +60,12 @@ class LoopQueueTest extends TimestampLookupFixture {
   void oneConnection_cannotTakeAllWorkerSlots() {
     List<RecordedResponses> first = send(busyConnection, "files", 10);
     loop.runLoop();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
 
     List<RecordedResponses> second = send(quietConnection, "files", 10);
     send(new Connection(), "files", 1);
     loop.runLoop();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_WORKER_TASKS);
 
     loop.runAll();
     assertThat(first).extracting(RecordedResponses::status).containsOnly("OK");
@@ -81,7 +81,7 @@ class LoopQueueTest extends TimestampLookupFixture {
     send(new Connection(), "files", 1);
     List<RecordedResponses> third = send(new Connection(), "files", 1);
     loop.runLoop();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_WORKER_TASKS);
 
     loop.work.remove().run();
     loop.work.remove().run();
@@ -96,15 +96,17 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void noFreeWorkerSlot_callReleasesItsBuffersAndRestartsLater() {
-    send(busyConnection, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+    send(busyConnection, "files", LoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
     loop.runLoop();
 
     List<RecordedResponses> late = send(busyConnection, "late files", 3);
     loop.runLoop();
     int fromMemory = resolver.fromMemory;
     assertThat(fromMemory).isEqualTo(3 * 299);
-    Workspace released = workspaces.take();
-    assertThat(released.capacity()).isGreaterThan(299).isGreaterThan(workspaces.take().capacity());
+    Workspace released = workspaces.acquire();
+    assertThat(released.capacity())
+        .isGreaterThan(299)
+        .isGreaterThan(workspaces.acquire().capacity());
     workspaces.release(released);
 
     loop.runAll();
@@ -118,7 +120,7 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void callCancelledWhileWaitingForWorkerSlot_isNoLongerCountedAsInFlight() {
-    send(quietConnection, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+    send(quietConnection, "files", LoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
     try (Context.CancellableContext client = Context.current().withCancellation()) {
       List<RecordedResponses> cancelled = new ArrayList<>();
       client.run(() -> cancelled.addAll(send(quietConnection, "files", 5)));
@@ -174,7 +176,7 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void deadlinePassesWhileQueued_failsWithDeadlineExceeded() {
-    send(busyConnection, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+    send(busyConnection, "files", LoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
     List<RecordedResponses> queued = send(busyConnection, "files", 1);
     loop.runLoop();
     assertThat(loop.timers).hasSize(3);

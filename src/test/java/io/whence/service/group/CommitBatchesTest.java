@@ -98,7 +98,7 @@ class CommitBatchesTest {
     assertThat(batches.all().get(0).entries())
         .extracting(io.whence.commit.CommitEntry::nextOffset)
         .containsExactly(1L, 3L);
-    assertThat(List.of(batches.batchOf(0), batches.batchOf(1), batches.batchOf(2)))
+    assertThat(List.of(batches.batchIndexOf(0), batches.batchIndexOf(1), batches.batchIndexOf(2)))
         .containsExactly(0, 1, 0);
   }
 

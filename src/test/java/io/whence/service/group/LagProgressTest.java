@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
 import io.whence.commit.Group;
-import io.whence.commit.GroupsRead;
+import io.whence.commit.GroupReadResult;
 import io.whence.commit.lag.LagMonitors;
 import io.whence.commit.lag.LagPollResult;
 import io.whence.commit.lag.LagSurvey;
@@ -67,7 +67,8 @@ class LagProgressTest {
 
   private LagPollResult poll() {
     List<Group> all = List.copyOf(groups.groups());
-    return new LagSurvey(source, () -> new GroupsRead(all, List.of()), monitors.of(source.name()))
+    return new LagSurvey(
+            source, () -> new GroupReadResult(all, List.of()), monitors.of(source.name()))
         .poll(Cancellation.NONE);
   }
 
@@ -146,7 +147,7 @@ class LagProgressTest {
     List<TopicLag> lags = poll().lags();
 
     assertThat(broker.fetchedBytes).isZero();
-    assertThat(lags).hasSize(18).allMatch(lag -> lag.timeLagMs() == 4_000 + lag.offsets());
+    assertThat(lags).hasSize(18).allMatch(lag -> lag.timeLagMs() == 4_000 + lag.offsetLag());
     assertThat(source.requestedIndexes).isEmpty();
   }
 
@@ -156,6 +157,6 @@ class LagProgressTest {
     commit("g", 1, 400);
     broker.scanBytes = 0;
 
-    assertThat(poll().lags().get(0).stalenessMs()).isEmpty();
+    assertThat(poll().lags().get(0).timeLagMsIfKnown()).isEmpty();
   }
 }

@@ -39,7 +39,7 @@ class MembershipReportsTest {
   @Test
   void resetPlan_groupHasActiveMembers_listsTheMembersAndWarns() {
     DescribedGroups active = described(GroupKind.CLASSIC, State.STABLE, MEMBER);
-    var plan = ResetRisks.findings(GROUP, active);
+    var plan = ResetRisks.membershipWarnings(GROUP, active);
 
     assertThat(plan.getMembersList())
         .isEqualTo(summary(active).getMembersList())
@@ -63,7 +63,7 @@ class MembershipReportsTest {
   })
   void resetPlan_inactiveGroup_warnsIfGroupWillBeCreatedOrOffsetsMayExpireEarly(
       GroupKind kind, State state, boolean creates, boolean expires) {
-    var plan = ResetRisks.findings(GROUP, described(kind, state));
+    var plan = ResetRisks.membershipWarnings(GROUP, described(kind, state));
 
     assertThat(plan.getCreatesGroup()).isEqualTo(creates);
     assertThat(plan.getMayExpireEarly()).isEqualTo(expires);
@@ -78,7 +78,7 @@ class MembershipReportsTest {
         new Membership(GroupKind.CLASSIC, State.valueOf(kafka.name()), List.of(MEMBER));
 
     assertThat(summary(name -> Optional.of(membership)).getState().name()).endsWith(kafka.name());
-    assertThat(membership.unsubscribed(List.of("old", "orders")))
+    assertThat(membership.unsubscribedTopics(List.of("old", "orders")))
         .isEqualTo(membership.state() == State.STABLE ? List.of("old") : List.of());
   }
 
@@ -88,7 +88,7 @@ class MembershipReportsTest {
         name -> {
           throw WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "timed out");
         };
-    var plan = ResetRisks.findings(GROUP, failing);
+    var plan = ResetRisks.membershipWarnings(GROUP, failing);
 
     assertThat(summary(failing).getMembersError().getMessage()).isEqualTo("timed out");
     assertThat(plan.getWarningsList()).singleElement().asString().contains("timed out");
@@ -97,7 +97,8 @@ class MembershipReportsTest {
 
   @Test
   void shareGroup_resetPlanIsRejected() {
-    assertThatThrownBy(() -> ResetRisks.findings(GROUP, described(GroupKind.SHARE, State.EMPTY)))
+    assertThatThrownBy(
+            () -> ResetRisks.membershipWarnings(GROUP, described(GroupKind.SHARE, State.EMPTY)))
         .hasMessageContaining("is a share group");
   }
 }

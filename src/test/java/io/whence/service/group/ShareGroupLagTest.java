@@ -46,7 +46,8 @@ class ShareGroupLagTest {
   }
 
   @Test
-  void duplicatePartitionsInRequest_areReturnedInOrderButCountedOnceInTotalLag() throws IOException {
+  void duplicatePartitionsInRequest_areReturnedInOrderButCountedOnceInTotalLag()
+      throws IOException {
     groups.share("jobs", offset(0, OptionalLong.of(5)), offset(1, OptionalLong.of(7)));
     request.addQueriesBuilder().setGroup("jobs").addTopics(ResetCalls.topic("orders", 2, 1, 1));
     for (int partition : List.of(2, 1, 1)) {

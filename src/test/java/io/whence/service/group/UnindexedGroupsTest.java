@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
 import io.whence.commit.Group;
-import io.whence.commit.GroupsRead;
+import io.whence.commit.GroupReadResult;
 import io.whence.commit.lag.LagMonitor;
 import io.whence.commit.lag.LagMonitors;
 import io.whence.commit.lag.LagSurvey;
@@ -119,7 +119,7 @@ class UnindexedGroupsTest {
   void lagPoll_reportsTimeLagWithoutCountingRecordsOrIndexingTheTopic() {
     LagSurvey survey =
         new LagSurvey(
-            source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagMonitor(CLOCK));
+            source, () -> new GroupReadResult(List.of(GROUP), List.of()), new LagMonitor(CLOCK));
 
     assertThat(survey.poll(Cancellation.NONE).lags())
         .containsExactly(new TopicLag("g", "t", 600, UnreadRecords.UNCOUNTED, 4600));
@@ -143,7 +143,7 @@ class UnindexedGroupsTest {
     broker.scanBytes = 0;
     var found =
         new LagSurvey(
-                source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagMonitor(CLOCK))
+                source, () -> new GroupReadResult(List.of(GROUP), List.of()), new LagMonitor(CLOCK))
             .poll(Cancellation.NONE);
 
     assertThat(found.lags())

@@ -98,8 +98,8 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void laggingReplica_recordsAreCountedAfterCatchUp_leaderlessPartitionReportsError(@TempDir Path directory)
-      throws IOException {
+  void laggingReplica_recordsAreCountedAfterCatchUp_leaderlessPartitionReportsError(
+      @TempDir Path directory) throws IOException {
     try (ProbedSource logs = new ProbedSource(directory, NOW)) {
       logs.createTopic("t", 2);
       request.setMaxBuckets(2);

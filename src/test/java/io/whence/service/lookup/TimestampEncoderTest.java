@@ -96,10 +96,10 @@ class TimestampEncoderTest {
     rows.reset(1);
     encoder.begin("s", 3);
     encoder.beginResult(0, "t", target);
-    encoder.partitionCount(count);
+    encoder.writePartitionCount(count);
     for (int i = 0; i < count; i++) {
       rows.set(0, i, answer, 4);
-      encoder.answer(rows, 0, target);
+      encoder.writeAnswer(rows, 0, target);
       result.addAnswers(oracle.answer(i, target, resolution));
     }
     encoder.endResult();
@@ -137,7 +137,7 @@ class TimestampEncoderTest {
     encoder.beginResult(0, "", target);
     rows.set(0, -1, answer, -1);
     rows.compactionCheckAgeMs[0] = Long.MAX_VALUE;
-    encoder.answer(rows, 0, target);
+    encoder.writeAnswer(rows, 0, target);
     encoder.endResult();
     ResolveTimestampResponse response =
         ResolveTimestampResponse.parseFrom(bytes(encoder.response()));
@@ -172,7 +172,7 @@ class TimestampEncoderTest {
       }
       encoder.begin("s", 3);
       encoder.beginResult(0, "t", target);
-      encoder.columns(rows, first, first + count, target, compacted);
+      encoder.writeColumns(rows, first, first + count, target, compacted);
       encoder.endResult();
       assertThat(
               ResolveTimestampResponse.parseFrom(bytes(encoder.response()))
@@ -263,12 +263,12 @@ class TimestampEncoderTest {
     encoder.beginResult(index, topic, target);
     if (random.nextBoolean()) {
       int count = random.nextInt(3) * random.nextInt(100_000);
-      encoder.partitionCount(count);
+      encoder.writePartitionCount(count);
       expected.setPartitionCount(count);
     }
     if (random.nextInt(4) == 0) {
       PartitionError error = error(random);
-      encoder.failedResult(error);
+      encoder.writeQueryError(error);
       expected.setError(error);
     } else {
       int answers = random.nextInt(4) * random.nextInt(40);
@@ -286,13 +286,13 @@ class TimestampEncoderTest {
     if (random.nextInt(10) == 0) {
       PartitionError error = error(random);
       rows.set(0, TimestampProtos.failed(partition, error));
-      encoder.answer(rows, 0, target);
+      encoder.writeAnswer(rows, 0, target);
       expected.addAnswers(TimestampProtos.failed(partition, error));
     } else {
       Resolution resolution = resolution(random);
       answer.set(resolution);
       rows.set(0, partition, answer, stalenessMs);
-      encoder.answer(rows, 0, target);
+      encoder.writeAnswer(rows, 0, target);
       expected.addAnswers(oracle.answer(partition, target, resolution));
     }
   }

@@ -115,7 +115,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
       GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));
     }
     loop.runLoop();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_WORKER_TASKS);
 
     loop.runAll();
 
@@ -128,7 +128,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
     logs.put("files", 300, partition -> onDisk);
     loop.workersAreFull = true;
     List<RecordedResponses> large = new ArrayList<>();
-    for (int i = 0; i < 2 * LoopQueue.MAX_AT_WORKERS; i++) {
+    for (int i = 0; i < 2 * LoopQueue.MAX_WORKER_TASKS; i++) {
       RecordedResponses answer = new RecordedResponses();
       large.add(answer);
       GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));

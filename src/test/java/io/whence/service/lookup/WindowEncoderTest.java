@@ -66,7 +66,7 @@ class WindowEncoderTest {
                       number(),
                       random.nextBoolean(),
                       ByteBuffer.allocate(random.nextInt(300))));
-      encoder.answer(partition, found, stalenessMs, compactionMs);
+      encoder.writeAnswer(partition, found, stalenessMs, compactionMs);
       var expected = WindowProtos.answer(partition, found, stalenessMs).toBuilder();
       if (compactionMs >= 0) {
         expected.setCompactionCheckAgeMs(compactionMs);

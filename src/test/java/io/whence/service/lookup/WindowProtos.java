@@ -21,7 +21,7 @@ final class WindowProtos {
             .setRecordCount(resolution.recordCount())
             .setOutsideCount(resolution.outsideCount())
             .setBounds(Protos.bounds(resolution.bounds()))
-            .setStartCut(resolution.startCut())
+            .setStartCut(resolution.affectedByDeletion())
             .setOrigin(Protos.origin(resolution.origin()))
             .setStalenessMs(stalenessMs);
     OffsetRange range = resolution.range();

@@ -18,7 +18,7 @@ class PageTokenTest {
   void encodeThenParse_returnsOriginalName(String name) {
     String text = new PageToken(name).text();
     assertThat(text).matches("[A-Za-z0-9_-]+");
-    assertThat(PageToken.parse(text, "", FIELD).lastName()).isEqualTo(name);
+    assertThat(PageToken.parse(text, "", FIELD).lastItemName()).isEqualTo(name);
   }
 
   @ParameterizedTest
@@ -30,7 +30,7 @@ class PageTokenTest {
   @Test
   void tokenThatDoesNotMatchTheNamePrefixFilter_isRejected() {
     assertRejected(new PageToken("orders-1").text(), "payments-");
-    assertThat(PageToken.parse(new PageToken("orders-1").text(), "orders-", FIELD).lastName())
+    assertThat(PageToken.parse(new PageToken("orders-1").text(), "orders-", FIELD).lastItemName())
         .isEqualTo("orders-1");
   }
 

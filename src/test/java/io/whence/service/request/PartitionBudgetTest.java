@@ -15,11 +15,12 @@ class PartitionBudgetTest {
   // In int arithmetic, the first product would overflow to a negative number and the second to 4.
   @ParameterizedTest
   @CsvSource({"21474837, 100, 2147483700", "1073741825, 4, 4294967300", "101, 1, 101"})
-  void limitExceeded_errorIncludesTheRequestedCountAndTheLimit(int count, int weight, String value) {
+  void limitExceeded_errorIncludesTheRequestedCountAndTheLimit(
+      int count, int weight, String value) {
     PartitionBudget budget = new PartitionBudget(100, "changes of offsets");
 
     WhenceException failure =
-        catchThrowableOfType(WhenceException.class, () -> budget.take(count, weight, FIELD));
+        catchThrowableOfType(WhenceException.class, () -> budget.add(count, weight, FIELD));
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.LIMIT_EXCEEDED);
     assertThat(failure.metadata()).containsEntry("value", value).containsEntry("limit", "100");
@@ -29,9 +30,9 @@ class PartitionBudgetTest {
   void countsUpToTheLimit_areAcceptedAndSummed() {
     PartitionBudget budget = new PartitionBudget(100, "changes of offsets");
 
-    budget.take(10, 9, FIELD);
-    budget.take(10, FIELD);
+    budget.add(10, 9, FIELD);
+    budget.add(10, FIELD);
 
-    assertThat(budget.taken()).isEqualTo(100);
+    assertThat(budget.total()).isEqualTo(100);
   }
 }

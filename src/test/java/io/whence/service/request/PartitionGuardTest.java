@@ -40,7 +40,7 @@ class PartitionGuardTest {
   }
 
   private String group(RuntimeException failure) {
-    return PartitionGuard.group(
+    return PartitionGuard.isolateGroup(
         scope,
         "g",
         () -> {

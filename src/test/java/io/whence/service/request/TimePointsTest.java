@@ -48,7 +48,8 @@ class TimePointsTest {
           638450000000000000  | looks like ticks of 100 ns since the year 1: as milliseconds it is +
           9223372036854775807 | looks like nanoseconds
           """)
-  void epochValueNotInMilliseconds_isRejectedWithErrorNamingTheLikelyUnit(long value, String message) {
+  void epochValueNotInMilliseconds_isRejectedWithErrorNamingTheLikelyUnit(
+      long value, String message) {
     WhenceException failure = rejection(epochMs(value));
     assertThat(failure).hasMessageStartingWith("t.epoch_ms: ").hasMessageContaining(message);
     assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_TIME);

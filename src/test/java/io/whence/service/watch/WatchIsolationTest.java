@@ -100,7 +100,8 @@ class WatchIsolationTest {
   }
 
   @Test
-  void watchOnReadOnlyLog_failsAsUnsupportedUnlessAMatchingRecordIsAlreadyVisible() throws IOException {
+  void watchOnReadOnlyLog_failsAsUnsupportedUnlessAMatchingRecordIsAlreadyVisible()
+      throws IOException {
     source = new GivenLog(log(OPEN), false);
     watches = watches(source);
 

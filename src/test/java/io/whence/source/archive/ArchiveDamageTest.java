@@ -117,7 +117,7 @@ class ArchiveDamageTest {
 
   private static long unread(LogSnapshot log, long fromOffset) {
     return new LogResolver()
-        .unread(log, fromOffset, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE)
+        .summarizeUnread(log, fromOffset, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE)
         .recordCount();
   }
 
@@ -202,8 +202,8 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void logTruncatedAfterCleanShutdown_lostOffsetsBelowRecoveryPointAreReportedAsCorrupt(boolean betweenBatches)
-      throws IOException {
+  void logTruncatedAfterCleanShutdown_lostOffsetsBelowRecoveryPointAreReportedAsCorrupt(
+      boolean betweenBatches) throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
     Path log = archive.resolve(ORDERS.toString()).resolve("%020d.log".formatted(556));
@@ -244,7 +244,8 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void lastSegmentRenamedToWrongBaseOffset_readingItsRecordsFailsWithDamagedLogError() throws IOException {
+  void lastSegmentRenamedToWrongBaseOffset_readingItsRecordsFailsWithDamagedLogError()
+      throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     List<OracleRecord> records = Fixtures.records("ordered-plain", ORDERS.toString());
     Path partition = archive.resolve(ORDERS.toString());
@@ -279,7 +280,8 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void uncleanShutdown_corruptionAboveRecoveryPoint_truncatesLogAtTheCorruption() throws IOException {
+  void uncleanShutdown_corruptionAboveRecoveryPoint_truncatesLogAtTheCorruption()
+      throws IOException {
     Path archive = Fixtures.unpack("kill9-intact", directory.resolve("archive"));
     new OffsetCheckpoint(archive.resolve(OffsetCheckpoint.RECOVERY_POINT))
         .write(Map.of(KILLED, 300L));
@@ -312,7 +314,7 @@ class ArchiveDamageTest {
     assertThat(failureAt(log, records.get(80))).as("served from memory").isNull();
     log.views().stream()
         .filter(view -> List.of(73L, 238L).contains(view.index().baseOffset()))
-        .forEach(view -> view.slot().drop());
+        .forEach(view -> view.slot().evict());
     assertThat(failureAt(log, records.get(80)).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
     assertThat(failureAt(log, records.get(80)).metadata().get("path")).endsWith("073.log");
     assertThat(failureAt(log, records.get(300)).reason()).isEqualTo(ErrorReason.DAMAGED_LOG);

@@ -173,7 +173,8 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void directoriesWithDeleteFutureOrStraySuffixOrInvalidName_areIgnoredWithWarning() throws IOException {
+  void directoriesWithDeleteFutureOrStraySuffixOrInvalidName_areIgnoredWithWarning()
+      throws IOException {
     Fixtures.unpack("disordered", firstLogDir);
     String id = "0123456789abcdef0123456789abcdef";
     List<String> names =

@@ -52,8 +52,8 @@ class ArchiveMissingSegmentsTest {
     "556, 598, false",
     "0, 598, false"
   })
-  void segmentFilesMissing_affectedOffsetsAreReportedAsUnreadable(long start, long end, boolean clean)
-      throws IOException {
+  void segmentFilesMissing_affectedOffsetsAreReportedAsUnreadable(
+      long start, long end, boolean clean) throws IOException {
     if (!clean) {
       simulateCrash();
     }

@@ -84,8 +84,8 @@ class ArchiveUnusualFilesTest {
 
   @ParameterizedTest
   @CsvSource({"0, false", "1, false", "1, true"})
-  void logStartingWithV0OrV1Messages_onlyLookupsThatReadThoseMessagesFail(int magic, boolean sameSegment)
-      throws IOException {
+  void logStartingWithV0OrV1Messages_onlyLookupsThatReadThoseMessagesFail(
+      int magic, boolean sameSegment) throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Path partition = archive.resolve(ORDERS.toString());
     try (var out = Files.newOutputStream(SegmentNames.path(partition, 0, SegmentNames.LOG))) {
@@ -103,7 +103,7 @@ class ArchiveUnusualFilesTest {
     LongUnaryOperator unread =
         from ->
             new LogResolver()
-                .times(
+                .summarizeTimestamps(
                     source.snapshot(ORDERS),
                     new OffsetRange(from, 598),
                     IsolationLevel.READ_UNCOMMITTED,

@@ -137,7 +137,8 @@ class CompactionChecksIT {
   }
 
   @Test
-  void compactionRunsAndIsDisabledWhileWhenceIsDown_replicaStillDropsCompactedRecords() throws Exception {
+  void compactionRunsAndIsDisabledWhileWhenceIsDown_replicaStillDropsCompactedRecords()
+      throws Exception {
     create("compact", 1);
     send(0, 1_000);
     open();
@@ -176,7 +177,8 @@ class CompactionChecksIT {
   }
 
   @Test
-  void describeConfigsDenied_warnsAboutUnknownCleanupPolicyAndDoesNotRefetchRecords() throws Exception {
+  void describeConfigsDenied_warnsAboutUnknownCleanupPolicyAndDoesNotRefetchRecords()
+      throws Exception {
     create("compact", 1);
     deny(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
@@ -252,7 +254,7 @@ class CompactionChecksIT {
     KafkaEvents events =
         new KafkaEvents() {
           @Override
-          public void reread(String source, long bytes) {
+          public void fetchedForCompactionCheck(String source, long bytes) {
             rereads.incrementAndGet();
           }
 

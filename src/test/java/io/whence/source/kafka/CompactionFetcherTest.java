@@ -15,9 +15,9 @@ class CompactionFetcherTest {
 
   @Test
   void bandwidthSaturatedByBackfills_compactionChecksStillGetHalfOfTheBandwidth() {
-    assertThat(bandwidth.charge(30_000)).isEqualTo(30_000);
+    assertThat(bandwidth.recordDownload(30_000)).isEqualTo(30_000);
 
     assertThat(CompactionFetcher.charge(bandwidth, 100)).isEqualTo(200);
-    assertThat(bandwidth.charge(1_000)).isEqualTo(31_100);
+    assertThat(bandwidth.recordDownload(1_000)).isEqualTo(31_100);
   }
 }

@@ -30,7 +30,7 @@ class DeletedTopicCleanerTest {
   void createReplicas() throws IOException {
     createReplica(FOLLOWED, "orders");
     createReplica(OLD, "old-ones");
-    cleaner = new DeletedTopicCleaner(directory, leaders::ids, Duration.ofSeconds(1));
+    cleaner = new DeletedTopicCleaner(directory, leaders::topicIds, Duration.ofSeconds(1));
     leaders.failIds("old-ones", new UnknownTopicOrPartitionException("none"));
   }
 
@@ -54,7 +54,7 @@ class DeletedTopicCleanerTest {
     Files.writeString(directory.resolve("notes.txt"), "mine");
     Path fileNamedLikeATopicId = directory.resolve(new TopicId(new UUID(5, 6)).toString());
     Files.writeString(fileNamedLikeATopicId, "mine");
-    cleaner.begin();
+    cleaner.recordTopicsAtStartup();
 
     runCheck(FOLLOWED);
     assertThat(oldDirectory())
@@ -71,7 +71,7 @@ class DeletedTopicCleanerTest {
 
   @Test
   void timeoutBetweenTwoUnknownTopicResponses_postponesTheDeletion() throws Exception {
-    cleaner.begin();
+    cleaner.recordTopicsAtStartup();
     runCheck(FOLLOWED);
     leaders.failIds("old-ones", new TimeoutException("request timed out"));
     runCheck(FOLLOWED);
@@ -87,7 +87,7 @@ class DeletedTopicCleanerTest {
     TopicId excluded = TestPartitions.id("left-out");
     createReplica(excluded, "left-out");
     leaders.failIds("old-ones", new TopicAuthorizationException("may not be described"));
-    cleaner.begin();
+    cleaner.recordTopicsAtStartup();
     for (int i = 0; i < 5; i++) {
       runCheck(FOLLOWED);
     }
@@ -104,7 +104,7 @@ class DeletedTopicCleanerTest {
   @Test
   void allStoredTopicsUnknownToCluster_noLocalFilesAreDeleted() throws Exception {
     TopicId foreign = new TopicId(new UUID(5, 6));
-    cleaner.begin();
+    cleaner.recordTopicsAtStartup();
     leaders.failIds("orders", new UnknownTopicOrPartitionException("none"));
     createReplica(foreign, "foreign");
     for (int i = 0; i < 5; i++) {

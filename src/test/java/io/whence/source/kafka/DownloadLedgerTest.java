@@ -17,12 +17,12 @@ class DownloadLedgerTest {
     nanos.addAndGet(Duration.ofHours(23).toNanos());
     ledger.add(FOLLOW, 20);
     ledger.add(BACKFILL, 3);
-    assertThat(ledger.lastDay()).containsEntry(FOLLOW, 120L).containsEntry(BACKFILL, 3L);
+    assertThat(ledger.bytesInLastDay()).containsEntry(FOLLOW, 120L).containsEntry(BACKFILL, 3L);
 
     nanos.addAndGet(Duration.ofHours(1).toNanos());
-    assertThat(ledger.lastDay(FOLLOW)).isEqualTo(20);
+    assertThat(ledger.bytesInLastDay(FOLLOW)).isEqualTo(20);
 
     nanos.addAndGet(Duration.ofDays(9).toNanos());
-    assertThat(ledger.lastDay().values()).containsOnly(0L);
+    assertThat(ledger.bytesInLastDay().values()).containsOnly(0L);
   }
 }

@@ -104,7 +104,7 @@ class FollowingHealthTest {
 
     assertThat(opening.state()).isEqualTo(State.LOADING);
     assertThat(opening.reason()).isEqualTo("opening local replicas");
-    assertThat(opening.partitions().followed()).as("replicas opened so far").isEqualTo(1);
+    assertThat(opening.partitions().replicaCount()).as("replicas opened so far").isEqualTo(1);
     assertThat(health.evaluate(true, false, "could not open", List.of()).state())
         .isEqualTo(State.NOT_SERVING);
   }

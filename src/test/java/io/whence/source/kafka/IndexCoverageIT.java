@@ -86,17 +86,17 @@ class IndexCoverageIT {
     }
 
     @Override
-    public void reread(String name, long bytes) {
+    public void fetchedForCompactionCheck(String name, long bytes) {
       rereadBytes.addAndGet(bytes);
     }
 
     @Override
-    public void refreshed(String name, boolean complete) {
+    public void topicRefreshFinished(String name, boolean complete) {
       refreshes.incrementAndGet();
     }
 
     @Override
-    public void expectsDownload(String name, ExpectedDownload download) {
+    public void downloadEstimated(String name, ExpectedDownload download) {
       forecast.set(download);
     }
 
@@ -213,7 +213,7 @@ class IndexCoverageIT {
   }
 
   private void assertReadable() {
-    LogSnapshot log = source.logsOrBounds(topic, List.of(0), Cancellation.NONE).snapshot(0);
+    LogSnapshot log = source.logsForDescribe(topic, List.of(0), Cancellation.NONE).snapshot(0);
     assertThat(log.bounds(IsolationLevel.READ_COMMITTED)).isEqualTo(new LogBounds(0, RECORDS));
     assertThat(
             source.read(
@@ -235,7 +235,8 @@ class IndexCoverageIT {
   }
 
   @Test
-  void histogramWithOnDemandIndex_hasExactCountsForBucketsInTheIndexedTimeRange() throws IOException {
+  void histogramWithOnDemandIndex_hasExactCountsForBucketsInTheIndexedTimeRange()
+      throws IOException {
     create("delete");
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     TimeBuckets buckets = new TimeBuckets(timeOf(0), nowMs, 100 * HOUR_MS);
@@ -284,7 +285,8 @@ class IndexCoverageIT {
   }
 
   @Test
-  void watchOnUnindexedPartition_startsIndexingAndIsNotifiedWhenOlderRecordsAreIndexed() throws IOException {
+  void watchOnUnindexedPartition_startsIndexingAndIsNotifiedWhenOlderRecordsAreIndexed()
+      throws IOException {
     create("delete");
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     AtomicLong firstSeen = new AtomicLong(-1);

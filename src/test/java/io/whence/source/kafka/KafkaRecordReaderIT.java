@@ -13,7 +13,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.service.request.SameTopic;
+import io.whence.service.request.TopicIdCheck;
 import io.whence.source.ReadRange;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
@@ -135,7 +135,7 @@ class KafkaRecordReaderIT {
       produce("recreated", 12);
 
       assertReason(
-          ErrorReason.STALE_TOPIC, () -> SameTopic.read(rig.source(), "recreated", id, read));
+          ErrorReason.STALE_TOPIC, () -> TopicIdCheck.read(rig.source(), "recreated", id, read));
       admin
           .deleteRecords(
               Map.of(
@@ -144,7 +144,7 @@ class KafkaRecordReaderIT {
           .all()
           .get();
       assertReason(
-          ErrorReason.STALE_TOPIC, () -> SameTopic.read(rig.source(), "recreated", id, read));
+          ErrorReason.STALE_TOPIC, () -> TopicIdCheck.read(rig.source(), "recreated", id, read));
     }
   }
 

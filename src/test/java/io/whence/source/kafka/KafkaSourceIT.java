@@ -170,7 +170,8 @@ class KafkaSourceIT {
    * worker pool slot.
    */
   @Test
-  void readBelowLogStart_failsWithOutOfRangeAndHoldsNoWorkerSlotWhileWaitingForKafka() throws Exception {
+  void readBelowLogStart_failsWithOutOfRangeAndHoldsNoWorkerSlotWhileWaitingForKafka()
+      throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
@@ -197,18 +198,18 @@ class KafkaSourceIT {
   }
 
   /** Counts cancellation checks, and those outside a Kafka wait. */
-  private static final class RecordingWaiter implements KafkaWait.Waiter, Cancellation {
+  private static final class RecordingWaiter implements KafkaWait.WaitListener, Cancellation {
     private boolean isWaiting;
     private int checks;
     private int checksOutsideWait;
 
     @Override
-    public void waitBegins() {
+    public void onWaitStart() {
       isWaiting = true;
     }
 
     @Override
-    public void waitEnds() {
+    public void onWaitEnd() {
       isWaiting = false;
     }
 

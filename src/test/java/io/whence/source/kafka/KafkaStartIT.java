@@ -222,8 +222,7 @@ class KafkaStartIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void startOneHourAgo_skipsOlderRecordsAndFindsAnUpperBoundForTheirTimestamps()
-      throws Exception {
+  void startOneHourAgo_skipsOlderRecordsAndFindsAnUpperBoundForTheirTimestamps() throws Exception {
     burst("orders", nowMs - 120 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 3);
     burst("orders", nowMs - 40 * MINUTE_MS, 0, 4);

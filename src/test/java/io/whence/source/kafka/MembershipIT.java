@@ -238,8 +238,7 @@ class MembershipIT {
   }
 
   @Test
-  void threeNodeCluster_reassignsPartitionsAfterTopicChangesAndNodeShutdown()
-      throws Exception {
+  void threeNodeCluster_reassignsPartitionsAfterTopicChangesAndNodeShutdown() throws Exception {
     createTopic();
     reassignDelay = Duration.ofMillis(300);
     join("a");
@@ -274,7 +273,8 @@ class MembershipIT {
   }
 
   @Test
-  void movedPartition_staysOnOldNodeUntilNewNodeCatchesUpAndIsNotRefetchedAfterRestart() throws Exception {
+  void movedPartition_staysOnOldNodeUntilNewNodeCatchesUpAndIsNotRefetchedAfterRestart()
+      throws Exception {
     createTopic();
     replicationFactor = 1;
     KafkaSource first = join("a");
@@ -383,7 +383,8 @@ class MembershipIT {
   }
 
   @Test
-  void invalidSessionTimeoutOrMissingGroupAcl_healthStatusNamesTheSettingOrAclToFix() throws Exception {
+  void invalidSessionTimeoutOrMissingGroupAcl_healthStatusNamesTheSettingOrAclToFix()
+      throws Exception {
     session = Duration.ofSeconds(1);
     join("a");
     eventually(

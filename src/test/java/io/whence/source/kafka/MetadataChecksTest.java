@@ -82,7 +82,7 @@ class MetadataChecksTest {
   void recreatedTopic_invalidatesOldTopicImmediatelyAndStaleMetadataCannotRestoreIt()
       throws Exception {
     FollowedTopic old = topic();
-    checks.observed("t", NEW, 1);
+    checks.onTopicMetadata("t", NEW, 1);
     assertThat(old.invalidation().reason()).isEqualTo(ErrorReason.STALE_TOPIC);
 
     var first = request();
@@ -94,7 +94,7 @@ class MetadataChecksTest {
     assertThat(checked.join()).isEmpty();
     assertThat(topic().id()).isEqualTo(NEW);
 
-    checks.observed("t", OLD, 2);
+    checks.onTopicMetadata("t", OLD, 2);
     topics.update(Map.of("t", new Topic(OLD, 2)), () -> false);
     assertThat(topic().id()).isEqualTo(NEW);
     assertThat(topic().invalidation()).isNull();

@@ -49,8 +49,7 @@ class RackIT {
       };
 
   @Test
-  void clientRackMatchesAFollower_fetchesFromFollowerButGetsLogEndFromLeader()
-      throws Exception {
+  void clientRackMatchesAFollower_fetchesFromFollowerButGetsLogEndFromLeader() throws Exception {
     try (KafkaCluster cluster = KafkaCluster.start(SETTINGS);
         Admin admin = cluster.admin();
         KafkaSourceRig rig =

@@ -3,7 +3,7 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.source.kafka.PartitionAdminQueries.LeaderSize;
-import io.whence.source.kafka.replica.Fetched;
+import io.whence.source.kafka.replica.FetchProgress;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ class SizeMeasurementTest {
       int leaderId, long sizeBytes, long fetchedOffset, long fetchedBytes, long endOffset) {
     return new SizeMeasurement(
         Optional.of(new LeaderSize(leaderId, sizeBytes)),
-        new Fetched(fetchedOffset, fetchedBytes),
+        new FetchProgress(fetchedOffset, fetchedBytes),
         endOffset);
   }
 

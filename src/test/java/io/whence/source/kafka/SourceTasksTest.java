@@ -36,7 +36,7 @@ class SourceTasksTest {
   @Test
   void failingPeriodicTask_isReportedAndRunsAgain() {
     AtomicInteger runs = new AtomicInteger();
-    tasks.every(
+    tasks.scheduleWithFixedDelay(
         Duration.ofMillis(1),
         Duration.ZERO,
         () -> {

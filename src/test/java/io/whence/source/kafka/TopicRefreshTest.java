@@ -95,7 +95,7 @@ class TopicRefreshTest {
             this::listTopics,
             topics,
             new StartOffsetResolver(leaders, rule, idleFetchers, Runnable::run),
-            new DeletedTopicCleaner(directory, leaders::ids, LIMIT));
+            new DeletedTopicCleaner(directory, leaders::topicIds, LIMIT));
   }
 
   @AfterEach
@@ -156,7 +156,7 @@ class TopicRefreshTest {
 
   private SourceHealth currentHealth() {
     return health.evaluate(
-        refresh.hasMetadata(), refresh.isListed(), refresh.problem(), topics.partitions());
+        refresh.hasMetadata(), refresh.isInitialized(), refresh.problem(), topics.partitions());
   }
 
   private static void await(BooleanSupplier condition) {
@@ -179,16 +179,16 @@ class TopicRefreshTest {
     unreachable.set(false);
     await(refresh::hasMetadata);
 
-    assertThat(refresh.isListed()).isFalse();
+    assertThat(refresh.isInitialized()).isFalse();
     assertThat(refresh.problem()).as("the timeout is cleared").isNull();
     assertThat(currentHealth().state()).isEqualTo(State.LOADING);
     assertThat(currentHealth().reason()).isEqualTo("opening local replicas");
     assertNotReady("is still opening its local replicas; retry shortly");
 
     mayOpen.countDown();
-    await(refresh::isListed);
+    await(refresh::isInitialized);
 
-    refresh.requireListed();
+    refresh.requireInitialized();
     assertThat(topics.all()).containsOnlyKeys("orders");
     assertThat(currentHealth().reason())
         .isEqualTo("orders-0: has not caught up with the leader yet");
@@ -199,7 +199,7 @@ class TopicRefreshTest {
     empty.set(true);
     unreachable.set(false);
     refresh.start();
-    await(refresh::isListed);
+    await(refresh::isInitialized);
 
     assertThat(refresh.problem()).isNull();
     assertThat(refresh.warnings())
@@ -237,7 +237,7 @@ class TopicRefreshTest {
   }
 
   private void assertNotReady(String message) {
-    assertThatThrownBy(refresh::requireListed)
+    assertThatThrownBy(refresh::requireInitialized)
         .isInstanceOfSatisfying(
             WhenceException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.NOT_READY))
         .hasMessageContaining(message);

@@ -85,7 +85,7 @@ final class SegmentWriter {
       byte[] value = values.get((int) (record % VALUES));
       records.add(new SourceRecord(plan.shape().timestampMs(record), null, value, List.of()));
     }
-    ByteBuffer batch = RecordBatchBuilder.createTime(records, plan.batches().codec(), 0);
+    ByteBuffer batch = RecordBatchBuilder.buildWithCreateTime(records, plan.batches().codec(), 0);
     RecordBatchBuilder.assignOffsets(batch, offset, 0);
     return batch;
   }

@@ -39,7 +39,8 @@ class ShapeTest {
 
   @ParameterizedTest
   @EnumSource
-  void timestampLookupInGeneratedLog_returnsOffsetPredictedByGenerator(Shape shape) throws Exception {
+  void timestampLookupInGeneratedLog_returnsOffsetPredictedByGenerator(Shape shape)
+      throws Exception {
     LogPlan.Batches batches = new LogPlan.Batches(CompressionCodec.LZ4, 70, 100, 20);
     LogPlan plan = new LogPlan("orders", 3, COUNT, shape, batches);
     Path data = directory.resolve("data");

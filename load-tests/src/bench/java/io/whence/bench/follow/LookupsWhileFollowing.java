@@ -69,10 +69,10 @@ final class LookupsWhileFollowing {
     LogSnapshot firstLog = logs.snapshot(0);
     resolver.resolveFromMemory(
         firstLog, new Position.MaxTimestamp(), IsolationLevel.READ_UNCOMMITTED, result);
-    long lastMs = result.recordMs();
+    long lastMs = result.recordTimestampMs();
     resolver.resolveFromMemory(
         firstLog, new Position.Earliest(), IsolationLevel.READ_UNCOMMITTED, result);
-    long firstMs = result.recordMs();
+    long firstMs = result.recordTimestampMs();
     long[] nanos = new long[LOOKUPS];
     for (int i = 0; i < LOOKUPS; i++) {
       Position position = new Position.AtOrAfter(random.nextLong(firstMs, lastMs + 1));

@@ -55,10 +55,10 @@ public class EncodeBenchmark {
     rows.reset(1);
     encoder.begin("embedded", TARGET_MS + 1_000_000);
     encoder.beginResult(0, "orders", TARGET);
-    encoder.partitionCount(PARTITIONS);
+    encoder.writePartitionCount(PARTITIONS);
     for (int partition = 0; partition < PARTITIONS; partition++) {
       rows.set(0, partition, result, 0);
-      encoder.answer(rows, 0, TARGET);
+      encoder.writeAnswer(rows, 0, TARGET);
     }
     encoder.endResult();
     return encoder.response().hashCode();

@@ -8,13 +8,19 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * One client RPC's request to commit offsets for one group. The Whence node that receives the call may forward it to the node that owns the group.
+ * One client RPC's request to commit offsets for one group. The Whence node that receives the call
+ * may forward it to the node that owns the group.
  *
- * @param id identifies the call on every node that runs it; a retry by the client is a new call with a new ID
- * @param maybeDelivered whether the call may have been delivered to another node, which may still be running it
+ * @param id identifies the call on every node that runs it; a retry by the client is a new call
+ *     with a new ID
+ * @param maybeDelivered whether the call may have been delivered to another node, which may still
+ *     be running it
  */
 public record CommitCall(CommitRequest request, UUID id, boolean maybeDelivered) {
-  /** The result of each entry of the request. {@code replayed} is true if the results come from an earlier call with the same request ID. */
+  /**
+   * The result of each entry of the request. {@code replayed} is true if the results come from an
+   * earlier call with the same request ID.
+   */
   public record Result(List<CommitResult> entries, boolean replayed) {}
 
   public static CommitCall of(CommitRequest request) {
@@ -28,7 +34,8 @@ public record CommitCall(CommitRequest request, UUID id, boolean maybeDelivered)
   public Throwable markUnknownIfDelivered(Throwable failure) {
     if (!maybeDelivered
         || (failure instanceof WhenceException whenceError
-            && (whenceError.isOutcomeUnknown() || whenceError.reason() == ErrorReason.REQUEST_ID_REUSED))) {
+            && (whenceError.isOutcomeUnknown()
+                || whenceError.reason() == ErrorReason.REQUEST_ID_REUSED))) {
       return failure;
     }
     // Include only the reason code of the failure, because its message can name topics that the
@@ -39,7 +46,9 @@ public record CommitCall(CommitRequest request, UUID id, boolean maybeDelivered)
             + request.group()
             + "': it is unknown whether the commit succeeded, because the node that owns the group"
             + " did not respond and this node failed with "
-            + (failure instanceof WhenceException whenceError ? whenceError.reason() : ErrorReason.INTERNAL)
+            + (failure instanceof WhenceException whenceError
+                ? whenceError.reason()
+                : ErrorReason.INTERNAL)
             + "; check the committed offsets or retry the request",
         "group",
         request.group(),

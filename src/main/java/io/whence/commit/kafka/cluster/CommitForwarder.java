@@ -28,7 +28,11 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Sends a group's transactional commits to the Whence node that owns the group, so that nodes do not keep fencing each other's transactional producers. If the owner does not respond, the call runs locally. The commit is still applied at most once: both nodes use the same call ID, so the node that runs the call second finds the first node's result in the {@link ResultStore}. Thread-safe; no method blocks.
+ * Sends a group's transactional commits to the Whence node that owns the group, so that nodes do
+ * not keep fencing each other's transactional producers. If the owner does not respond, the call
+ * runs locally. The commit is still applied at most once: both nodes use the same call ID, so the
+ * node that runs the call second finds the first node's result in the {@link ResultStore}.
+ * Thread-safe; no method blocks.
  */
 public final class CommitForwarder {
   /**
@@ -44,14 +48,14 @@ public final class CommitForwarder {
 
   private final Cluster cluster;
   private final CommitTransport transport;
-  private final Local local;
+  private final LocalCommitter local;
   private final InstantSource clock;
   private final Executor executor;
-  private final Map<Member, Deadline> unreachable = new ConcurrentHashMap<>();
+  private final Map<Member, Deadline> unreachableUntil = new ConcurrentHashMap<>();
 
   /** Runs a call on this node. */
   @FunctionalInterface
-  public interface Local {
+  public interface LocalCommitter {
     CompletableFuture<CommitCall.Result> run(CommitCall call, Cancellation cancellation);
   }
 
@@ -62,7 +66,7 @@ public final class CommitForwarder {
   public CommitForwarder(
       Cluster cluster,
       CommitTransport transport,
-      Local local,
+      LocalCommitter local,
       InstantSource clock,
       Executor executor) {
     this.cluster = cluster;
@@ -73,13 +77,13 @@ public final class CommitForwarder {
   }
 
   public CompletableFuture<CommitCall.Result> commit(CommitCall call, Cancellation cancellation) {
-    unreachable.values().removeIf(Deadline::isExpired);
+    unreachableUntil.values().removeIf(Deadline::isExpired);
     Member owner =
         cluster.owners(call.request().group()).stream()
             .filter(
                 member ->
                     member.equals(cluster.self())
-                        || (!unreachable.containsKey(member) && transport.isAvailable(member)))
+                        || (!unreachableUntil.containsKey(member) && transport.isAvailable(member)))
             .findFirst()
             .orElseGet(cluster::self);
     if (owner.equals(cluster.self())) {
@@ -100,7 +104,7 @@ public final class CommitForwarder {
               LOG.debugf(failure, "committing locally: owner=%s", owner.id());
               // A timeout caused by a client's short deadline does not mark the owner unreachable.
               if (!ownerDeadline.isExpired() || timeoutNanos == OWNER_TIMEOUT.toNanos()) {
-                unreachable.put(owner, Deadline.in(SKIP_AFTER_FAILURE));
+                unreachableUntil.put(owner, Deadline.in(SKIP_AFTER_FAILURE));
               }
               return () -> takeOver(new CommitCall(call.request(), call.id(), true), cancellation);
             })
@@ -115,8 +119,8 @@ public final class CommitForwarder {
   }
 
   /**
-   * Decodes the owner's response into an action that returns the owner's result or error. If the owner failed with a
-   * retriable error, the action runs the call locally.
+   * Decodes the owner's response into an action that returns the owner's result or error. If the
+   * owner failed with a retriable error, the action runs the call locally.
    */
   private Supplier<CompletableFuture<CommitCall.Result>> decode(
       byte[] response, CommitCall call, Cancellation cancellation) {
@@ -134,7 +138,10 @@ public final class CommitForwarder {
     return () -> CompletableFuture.failedFuture(failure);
   }
 
-  /** Runs a call that another node forwarded to this one. The sending node has already authorized the call. The call is never forwarded a second time. */
+  /**
+   * Runs a call that another node forwarded to this one. The sending node has already authorized
+   * the call. The call is never forwarded a second time.
+   */
   public CompletionStage<byte[]> serve(byte[] message, Cancellation cancellation) {
     BytesReader in = new BytesReader(message, "forwarded commit");
     if (in.readShort() != VERSION) {
@@ -155,7 +162,10 @@ public final class CommitForwarder {
         .exceptionally(CommitForwarder::encodeFailure);
   }
 
-  /** Serializes a request. The expected partition counts are written last, so that nodes running an older release can ignore them. */
+  /**
+   * Serializes a request. The expected partition counts are written last, so that nodes running an
+   * older release can ignore them.
+   */
   private static void writeRequest(CommitRequest request, BytesWriter out) {
     CommitCodec.writeRequest(request, out);
     out.writeList(

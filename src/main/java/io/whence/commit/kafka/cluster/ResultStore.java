@@ -23,7 +23,9 @@ import java.util.UUID;
 
 /**
  * Stores commit results in the state topic, a Kafka topic that all Whence nodes share. A result is
- * written in the same transaction as its offsets, so it exists if and only if the commit took effect. A call is one client RPC; a client that retries a request makes several calls with the same request ID. Blocking and thread-safe.
+ * written in the same transaction as its offsets, so it exists if and only if the commit took
+ * effect. A call is one client RPC; a client that retries a request makes several calls with the
+ * same request ID. Blocking and thread-safe.
  */
 public final class ResultStore {
   private static final String REQUEST = "request";
@@ -33,26 +35,31 @@ public final class ResultStore {
   private final InstantSource clock;
   private final Limits limits;
 
-  /** The stored result of the most recent call for a request. {@code fingerprint} is a hash of the request's contents. */
-  public record Stored(UUID callId, long fingerprint, List<CommitResult> entries) {}
+  /**
+   * The stored result of the most recent call for a request. {@code fingerprint} is a hash of the
+   * request's contents.
+   */
+  public record StoredCommitResult(UUID callId, long fingerprint, List<CommitResult> entries) {}
 
   /** The settings that determine how many results are kept, and for how long. */
   public record Limits(
       Duration requestWindow, int maxRequests, Duration planTtl, Duration requestTimeout) {
     /**
-     * Returns how long a call's result is kept. The result must remain available for as long as another node could still run the forwarded call. The duration includes a margin for clock skew.
+     * Returns how long a call's result is kept. The result must remain available for as long as
+     * another node could still run the forwarded call. The duration includes a margin for clock
+     * skew.
      */
     private Duration callResultTtl() {
       return CommitForwarder.MAX_AGE.multipliedBy(2).plus(requestTimeout.multipliedBy(3));
     }
 
-    public Duration longest() {
+    public Duration longestTtl() {
       return Collections.max(List.of(callResultTtl(), requestWindow, planTtl));
     }
 
-    private Duration of(CommitRequest request) {
+    private Duration ttlFor(CommitRequest request) {
       if (request.cause() == ChangeCause.RESET) {
-        return longest();
+        return longestTtl();
       }
       return request.requestId().isEmpty()
           ? callResultTtl()
@@ -92,22 +99,27 @@ public final class ResultStore {
     }
 
     /**
-     * Returns whether a transaction that is still open has written a result for the call. Check this before {@link
-     * #find}.
+     * Returns whether a transaction that is still open has written a result for the call. Check
+     * this before {@link #find}.
      */
     public boolean isPending(CommitCall call) {
       return view.index().isPending(key(call));
     }
 
-    public Optional<Stored> find(CommitCall call) {
+    public Optional<StoredCommitResult> find(CommitCall call) {
       return topic
           .read(view, key(call), deadline)
           .map(bytes -> new BytesReader(bytes, "commit result"))
           .map(
-              in -> new Stored(in.readUuid(), in.readLong(), in.readList(CommitCodec::readResult)));
+              in ->
+                  new StoredCommitResult(
+                      in.readUuid(), in.readLong(), in.readList(CommitCodec::readResult)));
     }
 
-    /** Returns an error if the call has a request ID and the store has reached its limit of request IDs. */
+    /**
+     * Returns an error if the call has a request ID and the store has reached its limit of request
+     * IDs.
+     */
     public Optional<WhenceException> capacityError(CommitCall call) {
       return call.request().requestId().isEmpty()
               || view.index().count(REQUEST) < limits.maxRequests()
@@ -125,7 +137,7 @@ public final class ResultStore {
       long nowMs = clock.millis();
       records.addAll(
           StateFormat.encode(
-              key(call), payload, nowMs, nowMs + limits.of(call.request()).toMillis()));
+              key(call), payload, nowMs, nowMs + limits.ttlFor(call.request()).toMillis()));
     }
 
     public void writeTo(GroupProducer producer) {

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * The settings for sharing offset commit results and offset reset plans among Whence nodes. The nodes share them through a Kafka topic, called the state topic.
+ * The settings for sharing offset commit results and offset reset plans among Whence nodes. The
+ * nodes share them through a Kafka topic, called the state topic.
  *
  * @param transport forwards commits to other nodes
  * @param planTtl how long an offset reset plan stays valid

@@ -24,10 +24,13 @@ import java.util.function.Function;
 final class StateFormat {
   private static final short VERSION = 0;
 
-  /** The size of a value's header: an int16 format version and an int64 expiry time. Every future format version must start with this header. */
+  /**
+   * The size of a value's header: an int16 format version and an int64 expiry time. Every future
+   * format version must start with this header.
+   */
   private static final int HEADER_BYTES = 10;
 
-  private static final int CHUNK_BYTES = PartitionClient.BATCH_BYTES;
+  private static final int CHUNK_BYTES = PartitionClient.MAX_BATCH_BYTES;
 
   private StateFormat() {}
 
@@ -45,7 +48,9 @@ final class StateFormat {
   }
 
   /**
-   * Splits a payload into chunks, one per record. Each record contains the key of the next chunk. The record with the first chunk is written last, so readers never find a partly written payload.
+   * Splits a payload into chunks, one per record. Each record contains the key of the next chunk.
+   * The record with the first chunk is written last, so readers never find a partly written
+   * payload.
    */
   static List<KeyValue> encode(String key, byte[] payload, long nowMs, long expiresAtMs) {
     List<KeyValue> records = new ArrayList<>();

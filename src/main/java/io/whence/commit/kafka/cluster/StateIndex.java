@@ -18,7 +18,10 @@ import java.util.OptionalLong;
 final class StateIndex implements PartitionClient.Listener {
   private final InstantSource clock;
 
-  /** The committed entries by kind and key, in commit order. The kind is the key's prefix, such as "request". */
+  /**
+   * The committed entries by kind and key, in commit order. The kind is the key's prefix, such as
+   * "request".
+   */
   private final Map<String, Map<String, Entry>> committed = new HashMap<>();
 
   /** The entries of open transactions, by producer ID and key. */

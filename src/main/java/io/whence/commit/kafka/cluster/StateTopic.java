@@ -33,12 +33,14 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the compacted Kafka topic through which Whence nodes share offset commit results and offset reset plans. Only an index from keys to offsets is kept in memory. Every lookup first reads to the end of the topic. A background thread
- * also reads the topic periodically, so that a lookup has only a few new records to read. Thread-safe.
+ * Reads and writes the compacted Kafka topic through which Whence nodes share offset commit results
+ * and offset reset plans. Only an index from keys to offsets is kept in memory. Every lookup first
+ * reads to the end of the topic. A background thread also reads the topic periodically, so that a
+ * lookup has only a few new records to read. Thread-safe.
  */
 public final class StateTopic implements SharedState, AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
-  private static final Duration REFRESH = Duration.ofSeconds(5);
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
   private static final Duration SHORT_WAIT = Duration.ofMillis(100);
   private static final int FETCH_BYTES = 1 << 20;
 
@@ -58,7 +60,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
 
   private final ReentrantLock probeLock = new ReentrantLock();
   private volatile @Nullable WhenceException outage;
-  private volatile boolean verified;
+  private volatile boolean setupVerified;
   private volatile List<String> warnings = List.of();
 
   /**
@@ -88,7 +90,9 @@ public final class StateTopic implements SharedState, AutoCloseable {
   }
 
   /**
-   * Reads the topic periodically until closed. The first read, which may create the topic, is delayed until this node has joined the Whence cluster. A successful join shows that enough brokers are running to create a replicated topic.
+   * Reads the topic periodically until closed. The first read, which may create the topic, is
+   * delayed until this node has joined the Whence cluster. A successful join shows that enough
+   * brokers are running to create a replicated topic.
    */
   private void refreshPeriodically(Cluster cluster) throws InterruptedException {
     boolean joined = false;
@@ -97,7 +101,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
       if (joined) {
         refresh();
       }
-    } while (backgroundReader.pause(joined ? REFRESH : SHORT_WAIT));
+    } while (backgroundReader.pause(joined ? REFRESH_INTERVAL : SHORT_WAIT));
   }
 
   private void refresh() {
@@ -222,7 +226,11 @@ public final class StateTopic implements SharedState, AutoCloseable {
         leader -> {
           Map<Long, KeyValue> batch = new HashMap<>();
           partition.fetch(
-              leader, offset, 1, (recordOffset, producerId, record) -> batch.put(recordOffset, record), deadline);
+              leader,
+              offset,
+              1,
+              (recordOffset, producerId, record) -> batch.put(recordOffset, record),
+              deadline);
           KeyValue found = batch.get(offset);
           if (found == null || !found.key().equals(key)) {
             // A throttled Fetch returns no records.
@@ -233,20 +241,22 @@ public final class StateTopic implements SharedState, AutoCloseable {
   }
 
   /**
-   * Adds records to the producer's transaction. Fails if the leader has changed since {@code view} was created.
+   * Adds records to the producer's transaction. Fails if the leader has changed since {@code view}
+   * was created.
    */
   void write(GroupProducer producer, View view, List<KeyValue> records, Deadline deadline) {
     try {
       producer.send(partition, view.leader(), records, deadline);
     } catch (TopicAuthorizationException e) {
-      verified = false;
+      setupVerified = false;
       throw setup.toClientError(e);
     }
   }
 
   /**
    * Runs an operation on the topic. During an outage, only one thread tries to reach the topic and
-   * the others fail immediately, so that worker threads remain free for non-transactional commits, which do not need this topic.
+   * the others fail immediately, so that worker threads remain free for non-transactional commits,
+   * which do not need this topic.
    */
   private <T> T access(Deadline deadline, Supplier<T> work) {
     boolean holdsProbeLock = outage != null && tryLock(probeLock, SHORT_WAIT.toMillis());
@@ -257,9 +267,9 @@ public final class StateTopic implements SharedState, AutoCloseable {
     // A failure counts as an outage only if the operation had at least half of the usual timeout.
     boolean hadEnoughTime = deadline.remainingMs() > timeout.toMillis() / 2;
     try {
-      if (!verified) {
+      if (!setupVerified) {
         setup.run(deadline);
-        verified = true;
+        setupVerified = true;
       }
       T result = work.get();
       outage = null;
@@ -267,7 +277,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
     } catch (KafkaException e) {
       WhenceException failure = setup.toClientError(e);
       if (hadEnoughTime) {
-        verified = false;
+        setupVerified = false;
         outage = failure;
       }
       throw failure;

@@ -51,7 +51,10 @@ public final class StateTopicSetup {
   private final Duration lifetime;
   private final AtomicBoolean replicasChecked = new AtomicBoolean();
 
-  /** Creates an instance. {@code lifetime} is the longest time for which a record in the topic must remain readable. */
+  /**
+   * Creates an instance. {@code lifetime} is the longest time for which a record in the topic must
+   * remain readable.
+   */
   public StateTopicSetup(ReconnectingAdmin admin, String source, String topic, Duration lifetime) {
     this.admin = admin;
     this.source = source;
@@ -77,7 +80,8 @@ public final class StateTopicSetup {
     } catch (InvalidTopicException e) {
       throw cannotCreate(e);
     }
-    if (!replicasChecked.getAndSet(true) && replicas(description) < wantedReplicas(deadline)) {
+    if (!replicasChecked.getAndSet(true)
+        && replicas(description) < targetReplicationFactor(deadline)) {
       LOG.warnf(
           "the state topic has too few replicas, so a broker outage can block commits; add replicas with kafka-reassign-partitions.sh: source=%s topic=%s",
           source, topic);
@@ -95,10 +99,12 @@ public final class StateTopicSetup {
 
   /**
    * Creates the topic. Managed services restrict topic settings and the replication factor, and
-   * only retention.ms is required for correctness. If the brokers reject the request, it is therefore retried with retention.ms as the only setting. If that fails too, it is retried once more with the brokers' default replication factor.
+   * only retention.ms is required for correctness. If the brokers reject the request, it is
+   * therefore retried with retention.ms as the only setting. If that fails too, it is retried once
+   * more with the brokers' default replication factor.
    */
   private void create(Deadline deadline) {
-    short replicas = (short) wantedReplicas(deadline);
+    short replicas = (short) targetReplicationFactor(deadline);
     Map<String, String> required = Map.of(TopicConfig.RETENTION_MS_CONFIG, retentionMs());
     Optional<KafkaException> rejection =
         tryCreate(new NewTopic(topic, 1, replicas).configs(preferredSettings(replicas)), deadline);
@@ -117,7 +123,10 @@ public final class StateTopicSetup {
     throw cannotCreate(rejection.get());
   }
 
-  /** Tries to create the topic. Returns empty if the topic now exists, or the exception if the brokers rejected the topic's name or settings. Any other failure is thrown. */
+  /**
+   * Tries to create the topic. Returns empty if the topic now exists, or the exception if the
+   * brokers rejected the topic's name or settings. Any other failure is thrown.
+   */
   private Optional<KafkaException> tryCreate(NewTopic newTopic, Deadline deadline) {
     try {
       AdminFutures.await(admin.client().createTopics(List.of(newTopic)).all(), deadline);
@@ -144,7 +153,7 @@ public final class StateTopicSetup {
         Map.entry(TopicConfig.SEGMENT_MS_CONFIG, Long.toString(SEGMENT_AGE.toMillis())),
         Map.entry(
             TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-            Integer.toString(2 * PartitionClient.BATCH_BYTES)),
+            Integer.toString(2 * PartitionClient.MAX_BATCH_BYTES)),
         Map.entry(
             TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, replicas < REPLICATION_FACTOR ? "1" : "2"));
   }
@@ -167,7 +176,7 @@ public final class StateTopicSetup {
    * Returns the replication factor to use. DescribeCluster omits brokers that are down, so the
    * offsets topic's replication factor serves as a lower bound for the broker count.
    */
-  private int wantedReplicas(Deadline deadline) {
+  private int targetReplicationFactor(Deadline deadline) {
     int brokers = AdminFutures.await(admin.client().describeCluster().nodes(), deadline).size();
     try {
       brokers = Math.max(brokers, replicas(describe(OffsetsTopic.NAME, deadline)));

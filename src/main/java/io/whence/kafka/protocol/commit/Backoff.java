@@ -4,7 +4,10 @@ import io.whence.kafka.Deadline;
 import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 
-/** Pauses the calling thread for a growing interval between the retries of one blocking operation. Not thread-safe. */
+/**
+ * Pauses the calling thread for a growing interval between the retries of one blocking operation.
+ * Not thread-safe.
+ */
 public final class Backoff {
   private static final long MAX_NANOS = 100_000_000;
   private static final ExponentialBackoff FAILURES =
@@ -12,11 +15,11 @@ public final class Backoff {
   private static final ExponentialBackoff FENCING =
       new ExponentialBackoff(3_000_000, 2, MAX_NANOS, 1);
 
-  private final LongUnaryOperator nanos;
+  private final LongUnaryOperator pauseNanosForAttempt;
   private long attempts;
 
-  private Backoff(LongUnaryOperator nanos) {
-    this.nanos = nanos;
+  private Backoff(LongUnaryOperator pauseNanosForAttempt) {
+    this.pauseNanosForAttempt = pauseNanosForAttempt;
   }
 
   /**
@@ -38,6 +41,6 @@ public final class Backoff {
   }
 
   public void pause(Deadline deadline) {
-    deadline.pause(nanos.applyAsLong(attempts++));
+    deadline.pause(pauseNanosForAttempt.applyAsLong(attempts++));
   }
 }

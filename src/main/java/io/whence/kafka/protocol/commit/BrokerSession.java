@@ -33,7 +33,7 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
         return node.get();
       }
       client.poll(POLL_MS);
-      client.requireLogin();
+      client.throwIfLoginRejected();
     }
   }
 
@@ -77,7 +77,7 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
   private boolean trySend(Call call, Deadline deadline, Consumer<ClientResponse> handler) {
     Node node = call.node();
     // Check this before ready(), which would reconnect and clear the authentication failure.
-    client.requireLogin(node);
+    client.throwIfLoginRejected(node);
     if (client.ready(node)) {
       client.send(
           node, call.request(), Math.min(requestTimeoutMs, deadline.remainingMs()), handler);

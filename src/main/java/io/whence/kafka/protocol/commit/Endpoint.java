@@ -4,7 +4,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** The broker to which a request is sent: a coordinator or a partition leader. For a partition leader, the endpoint also holds the topic ID. Immutable. */
+/**
+ * The broker to which a request is sent: a coordinator or a partition leader. For a partition
+ * leader, the endpoint also holds the topic ID. Immutable.
+ */
 public final class Endpoint {
   private final Node node;
   private final Uuid topicId;

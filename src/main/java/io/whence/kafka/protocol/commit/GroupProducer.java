@@ -32,9 +32,9 @@ import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
 
 /**
- * A transactional producer that commits the offsets of one consumer group. Unlike KafkaProducer, it has no thread or
- * connection of its own, only a producer ID and epoch. It uses transaction version 2 (KIP-890)
- * where the cluster has enabled it.
+ * A transactional producer that commits the offsets of one consumer group. Unlike KafkaProducer, it
+ * has no thread or connection of its own, only a producer ID and epoch. It uses transaction version
+ * 2 (KIP-890) where the cluster has enabled it.
  *
  * <p>Invariant: if a transaction commits, no other producer has used the transactional ID since
  * {@link #init}. Blocking; used by one thread at a time.
@@ -60,7 +60,7 @@ public final class GroupProducer {
   private int sequence;
 
   /** Whether a request was retried although its first attempt may still take effect. */
-  private boolean resent;
+  private boolean requestWasRetried;
 
   public GroupProducer(ProtocolClient client, String transactionalId, String group) {
     this.client = client;
@@ -121,7 +121,7 @@ public final class GroupProducer {
     producerId = newProducerId;
     epoch = newEpoch;
     sequence = 0;
-    resent = false;
+    requestWasRetried = false;
   }
 
   /**
@@ -197,7 +197,9 @@ public final class GroupProducer {
   }
 
   /**
-   * Adds records to the transaction. Every call must use the same partition. The Produce request is not retried after a leader change. A successful call therefore proves that {@code leader} was still the partition's leader when the caller read from it earlier.
+   * Adds records to the transaction. Every call must use the same partition. The Produce request is
+   * not retried after a leader change. A successful call therefore proves that {@code leader} was
+   * still the partition's leader when the caller read from it earlier.
    */
   public void send(
       PartitionClient partition, Endpoint leader, List<KeyValue> records, Deadline deadline) {
@@ -225,25 +227,28 @@ public final class GroupProducer {
    */
   public void commit(Deadline deadline) {
     try {
-      end(true, deadline);
+      endTransaction(true, deadline);
     } catch (KafkaException e) {
-      throw resent ? new TimeoutException("the response was lost") : e;
+      throw requestWasRetried ? new TimeoutException("the response was lost") : e;
     }
   }
 
   /**
-   * Aborts the transaction and invalidates the producer. The producer epoch in the EndTxn response is never used, because a successful response does not prove that this producer still owns the transactional ID: the coordinator can mistake a fenced producer's abort request for a retry and accept it.
+   * Aborts the transaction and invalidates the producer. The producer epoch in the EndTxn response
+   * is never used, because a successful response does not prove that this producer still owns the
+   * transactional ID: the coordinator can mistake a fenced producer's abort request for a retry and
+   * accept it.
    */
   public void abort(Deadline deadline) {
     try {
-      end(false, deadline);
+      endTransaction(false, deadline);
     } catch (KafkaException e) {
       // The next init() or the transaction timeout aborts the transaction instead.
     }
     invalidate();
   }
 
-  private void end(boolean commit, Deadline deadline) {
+  private void endTransaction(boolean commit, Deadline deadline) {
     initialized = false;
     var request =
         new EndTxnRequestData()
@@ -260,7 +265,7 @@ public final class GroupProducer {
     }
     // If a request was retried, its first attempt may still reach the broker. Require another
     // init(), which bumps the epoch, so that the delayed request cannot join the next transaction.
-    initialized = !resent;
+    initialized = !requestWasRetried;
   }
 
   private AbstractResponse sendToCoordinator(
@@ -279,7 +284,7 @@ public final class GroupProducer {
           try {
             return operation.apply(endpoint);
           } catch (RetriableException e) {
-            resent |= !(e instanceof ConcurrentTransactionsException);
+            requestWasRetried |= !(e instanceof ConcurrentTransactionsException);
             throw e;
           }
         });

@@ -29,7 +29,10 @@ public final class OffsetBatches {
     return RECORD_OVERHEAD + Utils.utf8Length(group) + topic.length() + Utils.utf8Length(metadata);
   }
 
-  /** Splits the offsets into batches and passes them to {@code sender} in order. A batch that the broker rejects as too large is split further; any other failure is thrown immediately. */
+  /**
+   * Splits the offsets into batches and passes them to {@code sender} in order. A batch that the
+   * broker rejects as too large is split further; any other failure is thrown immediately.
+   */
   static void send(
       String group,
       List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets,

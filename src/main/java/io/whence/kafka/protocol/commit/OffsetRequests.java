@@ -30,7 +30,10 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** Sends the OffsetFetch, OffsetCommit and ListOffsets requests that Whence needs to validate and commit group offsets. Blocking and thread-safe. */
+/**
+ * Sends the OffsetFetch, OffsetCommit and ListOffsets requests that Whence needs to validate and
+ * commit group offsets. Blocking and thread-safe.
+ */
 public final class OffsetRequests {
   private static final Set<Errors> PARTITION_ERRORS =
       Set.of(
@@ -46,8 +49,8 @@ public final class OffsetRequests {
    * committed} follows the same conventions as the result of {@link #fetch}.
    */
   public record Snapshot(
-      Map<TopicPartition, Long> starts,
-      Map<TopicPartition, Long> ends,
+      Map<TopicPartition, Long> startOffsets,
+      Map<TopicPartition, Long> endOffsets,
       Map<TopicPartition, OffsetAndMetadata> committed) {}
 
   public OffsetRequests(ProtocolClient client) {
@@ -97,8 +100,8 @@ public final class OffsetRequests {
       Snapshot snapshot =
           new Snapshot(new HashMap<>(), new HashMap<>(), committed(group, responses.get(0)));
       for (int i = 1; i < responses.size(); i += 2) {
-        snapshot.starts().putAll(parseListOffsets(responses.get(i)));
-        snapshot.ends().putAll(parseListOffsets(responses.get(i + 1)));
+        snapshot.startOffsets().putAll(parseListOffsets(responses.get(i)));
+        snapshot.endOffsets().putAll(parseListOffsets(responses.get(i + 1)));
       }
       return Optional.of(snapshot);
     } catch (KafkaException e) {
@@ -108,7 +111,9 @@ public final class OffsetRequests {
   }
 
   /**
-   * Commits without a transaction, and returns partition-level errors. The offsets may be split over several requests. A group-level error in the first request is thrown. A group-level error in a later request is returned as the error of each partition that has not been committed yet.
+   * Commits without a transaction, and returns partition-level errors. The offsets may be split
+   * over several requests. A group-level error in the first request is thrown. A group-level error
+   * in a later request is returned as the error of each partition that has not been committed yet.
    */
   public Map<TopicPartition, KafkaException> commit(
       String group, Map<TopicPartition, OffsetAndMetadata> offsets, Deadline deadline) {

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionClient {
   /** Half of the brokers' default message size limit. */
-  public static final int BATCH_BYTES = 512 << 10;
+  public static final int MAX_BATCH_BYTES = 512 << 10;
 
-  private static final short LAST_VERSION_BY_NAME = 12;
+  private static final short LAST_VERSION_WITH_TOPIC_NAMES = 12;
 
   private final ProtocolClient client;
   private final TopicPartition partition;
@@ -71,7 +71,8 @@ public final class PartitionClient {
   }
 
   /**
-   * Returns the end offset from ListOffsets. Unlike the high watermark in a Fetch response, this offset never moves backwards after a clean leader election.
+   * Returns the end offset from ListOffsets. Unlike the high watermark in a Fetch response, this
+   * offset never moves backwards after a clean leader election.
    */
   public long endOffset(Endpoint leader, Deadline deadline) {
     return listOffset(leader, ListOffsetsRequest.LATEST_TIMESTAMP, deadline);
@@ -95,7 +96,7 @@ public final class PartitionClient {
       Endpoint leader, long offset, int maxBytes, Listener listener, Deadline deadline) {
     short version =
         leader.topicId().equals(Uuid.ZERO_UUID)
-            ? LAST_VERSION_BY_NAME
+            ? LAST_VERSION_WITH_TOPIC_NAMES
             : ProtocolVersions.newest(ApiKeys.FETCH);
     var partitionData =
         new FetchRequest.PartitionData(
@@ -168,7 +169,7 @@ public final class PartitionClient {
         new ProduceRequest.Builder(
             ApiKeys.PRODUCE.oldestVersion(),
             transactionV2
-                ? LAST_VERSION_BY_NAME
+                ? LAST_VERSION_WITH_TOPIC_NAMES
                 : ProduceRequest.LAST_STABLE_VERSION_BEFORE_TRANSACTION_V2,
             data);
     try {
@@ -183,7 +184,7 @@ public final class PartitionClient {
     List<List<SimpleRecord>> batches = new ArrayList<>();
     int bytes = 0;
     for (KeyValue record : records) {
-      if (batches.isEmpty() || bytes + record.value().length > BATCH_BYTES) {
+      if (batches.isEmpty() || bytes + record.value().length > MAX_BATCH_BYTES) {
         batches.add(new ArrayList<>());
         bytes = 0;
       }

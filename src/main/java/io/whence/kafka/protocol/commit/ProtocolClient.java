@@ -26,7 +26,9 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * Sends Kafka requests on the calling thread. Unlike AdminClient, which looks up the coordinator for every call, this client caches coordinators and leaders. Each concurrent caller borrows its own <i>session</i> (a set of broker connections) from a pool. Thread-safe.
+ * Sends Kafka requests on the calling thread. Unlike AdminClient, which looks up the coordinator
+ * for every call, this client caches coordinators and leaders. Each concurrent caller borrows its
+ * own <i>session</i> (a set of broker connections) from a pool. Thread-safe.
  */
 public final class ProtocolClient implements AutoCloseable {
   private static final int MAX_ROUTES = 40_000;
@@ -45,11 +47,11 @@ public final class ProtocolClient implements AutoCloseable {
 
   /** The idle sessions, most recently used first. */
   @GuardedBy("this")
-  private final Deque<Idle> idle = new ArrayDeque<>();
+  private final Deque<IdleSession> idleSessions = new ArrayDeque<>();
 
   private volatile boolean closed;
 
-  private record Idle(BrokerSession session, Deadline expiry) {}
+  private record IdleSession(BrokerSession session, Deadline expiry) {}
 
   /**
    * Creates a client, which connects on first use. The settings must include {@code
@@ -58,7 +60,7 @@ public final class ProtocolClient implements AutoCloseable {
   public ProtocolClient(
       ClientFactory clients, Map<String, Object> settings, Duration requestTimeout) {
     connector = clients.connector(settings);
-    attemptTimeout = ClientTimeouts.attempt(requestTimeout);
+    attemptTimeout = ClientTimeouts.perBrokerTimeout(requestTimeout);
     String key = ProducerConfig.TRANSACTION_TIMEOUT_CONFIG;
     transactionTimeoutMs =
         (Integer)
@@ -112,7 +114,9 @@ public final class ProtocolClient implements AutoCloseable {
         endpoint ->
             parse.apply(
                 send(
-                    endpoint, request, alreadyAttempted.getAndSet(true) ? deadline : attemptDeadline(deadline))));
+                    endpoint,
+                    request,
+                    alreadyAttempted.getAndSet(true) ? deadline : attemptDeadline(deadline))));
   }
 
   Endpoint locate(Route route, Deadline deadline) {
@@ -122,7 +126,8 @@ public final class ProtocolClient implements AutoCloseable {
       endpoint =
           withSession(
               session -> {
-                var lookup = new BrokerSession.Call(session.anyBroker(attempt), route.lookup());
+                var lookup =
+                    new BrokerSession.Call(session.anyBroker(attempt), route.lookupRequest());
                 return route.endpoint(session.exchange(List.of(lookup), attempt).get(0));
               });
       routes.put(route, endpoint);
@@ -137,7 +142,9 @@ public final class ProtocolClient implements AutoCloseable {
   AbstractResponse send(Endpoint endpoint, AbstractRequest.Builder<?> request, Deadline deadline) {
     return withSession(
         session ->
-            session.exchange(List.of(new BrokerSession.Call(endpoint.node(), request)), deadline).get(0));
+            session
+                .exchange(List.of(new BrokerSession.Call(endpoint.node(), request)), deadline)
+                .get(0));
   }
 
   /** Throws the error of a response, if it has one. */
@@ -171,22 +178,22 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   private synchronized Optional<BrokerSession> takeIdle() {
-    while (!idle.isEmpty() && idle.getLast().expiry().isExpired()) {
-      idle.removeLast().session().client().close();
+    while (!idleSessions.isEmpty() && idleSessions.getLast().expiry().isExpired()) {
+      idleSessions.removeLast().session().client().close();
     }
-    return Optional.ofNullable(idle.pollFirst()).map(Idle::session);
+    return Optional.ofNullable(idleSessions.pollFirst()).map(IdleSession::session);
   }
 
   private synchronized void release(BrokerSession session, boolean closeAllIdle) {
-    idle.addFirst(new Idle(session, Deadline.in(MAX_IDLE)));
+    idleSessions.addFirst(new IdleSession(session, Deadline.in(MAX_IDLE)));
     if (closed || closeAllIdle) {
       closeIdle();
     }
   }
 
   private synchronized void closeIdle() {
-    idle.forEach(entry -> entry.session().client().close());
-    idle.clear();
+    idleSessions.forEach(entry -> entry.session().client().close());
+    idleSessions.clear();
   }
 
   /** Closes the client. Any requests in flight fail. */

@@ -26,7 +26,7 @@ record Route(Kind kind, String name) {
     return new Route(Kind.GROUP, group);
   }
 
-  AbstractRequest.Builder<?> lookup() {
+  AbstractRequest.Builder<?> lookupRequest() {
     if (kind == Kind.TOPIC) {
       return MetadataRequest.Builder.forTopicNames(List.of(name), false);
     }

@@ -17,7 +17,7 @@ final class BatchHeaderScanner {
   private final RecordBatch batch = new RecordBatch();
   private int end;
   private long nextOffset;
-  private long records;
+  private long recordCount;
   private int lastEpoch;
   private Optional<BatchFault> fault = Optional.empty();
   private boolean oldFormat;
@@ -25,14 +25,15 @@ final class BatchHeaderScanner {
   /**
    * Advances past the last complete batch, or up to the first corrupt header.
    *
-   * @param buffer contains record batches from position 0 to its limit; the last batch may be incomplete
+   * @param buffer contains record batches from position 0 to its limit; the last batch may be
+   *     incomplete
    * @param from the fetch position that was sent in the request
    */
   void scan(ByteBuffer buffer, FetchPosition from) {
     end = 0;
     nextOffset = from.nextOffset();
     lastEpoch = from.lastEpoch();
-    records = 0;
+    recordCount = 0;
     fault = Optional.empty();
     oldFormat = false;
     long previousLastOffset = NO_OFFSET;
@@ -44,7 +45,7 @@ final class BatchHeaderScanner {
         return;
       }
       previousLastOffset = batch.lastOffset();
-      records += batch.recordCount();
+      recordCount += batch.recordCount();
       nextOffset = Math.max(nextOffset, previousLastOffset + 1);
       lastEpoch = Math.max(NO_OFFSET, batch.partitionLeaderEpoch());
       end += (int) batch.sizeInBytes();
@@ -69,8 +70,8 @@ final class BatchHeaderScanner {
     return end;
   }
 
-  long records() {
-    return records;
+  long recordCount() {
+    return recordCount;
   }
 
   FetchPosition next() {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The I/O thread's proxy for a {@link PartitionFeed}, the callback that receives a partition's
- * fetched records. The proxy runs each call to the feed on the {@link FeedWorker} thread. All methods except {@link #remove} must be called from the I/O thread.
+ * fetched records. The proxy runs each call to the feed on the {@link FeedWorker} thread. All
+ * methods except {@link #remove} must be called from the I/O thread.
  *
  * <p>Invariants: the feed is not called after its removal. Each call has a <i>generation</i>, a
  * number that is incremented whenever the fetch position is reset. After a call throws, the
@@ -21,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * that only the latest is delivered.
  */
 final class FeedHandle {
-  /** The generation that is passed to the listener when the feed throws while receiving a fault report. It never equals a real generation, so the exception does not reset the fetch position. */
+  /**
+   * The generation that is passed to the listener when the feed throws while receiving a fault
+   * report. It never equals a real generation, so the exception does not reset the fetch position.
+   */
   private static final int NO_GENERATION = -1;
 
   private final PartitionFeed feed;
@@ -29,9 +33,7 @@ final class FeedHandle {
   private final Listener listener;
   private volatile boolean removed;
 
-  /**
-   * Calls with this generation or an earlier one are skipped. Confined to the worker thread.
-   */
+  /** Calls with this generation or an earlier one are skipped. Confined to the worker thread. */
   private int skippedGeneration = -1;
 
   /** The number of consecutive feed calls that threw. Confined to the worker thread. */
@@ -91,17 +93,17 @@ final class FeedHandle {
   }
 
   void requestPosition(int generation) {
-    worker.submit(position(generation)::run);
+    worker.submit(positionTask(generation)::run);
   }
 
   /** Returns a task that reads the feed's position. The caller must submit it immediately. */
-  Runnable position(int generation) {
+  Runnable positionTask(int generation) {
     lastFault = null;
     return () -> call(generation, f -> listener.onPosition(this, generation, f.position()));
   }
 
   /** Returns a task that delivers a fetch result. The caller must submit it immediately. */
-  Runnable delivery(int generation, Consumer<PartitionFeed> call) {
+  Runnable deliveryTask(int generation, Consumer<PartitionFeed> call) {
     lastFault = null;
     return () -> {
       if (call(generation, call)) {
@@ -111,7 +113,8 @@ final class FeedHandle {
   }
 
   /**
-   * Queues a fault report. Reports and fetch results share one queue to preserve their order, because the feed treats a later fetch result as recovery from the fault.
+   * Queues a fault report. Reports and fetch results share one queue to preserve their order,
+   * because the feed treats a later fetch result as recovery from the fault.
    */
   void failed(KafkaFault fault) {
     if (lastFault == null || !lastFault.replace(fault)) {
@@ -122,25 +125,26 @@ final class FeedHandle {
 
   /** Returns whether the feed was called and did not throw. */
   private boolean call(int generation, Consumer<PartitionFeed> call) {
-    if (isEnded() || generation <= skippedGeneration) {
+    if (isRemovedOrStopped() || generation <= skippedGeneration) {
       return false;
     }
     try {
       call.accept(feed);
       return true;
     } catch (WhenceException e) {
-      skip(generation, e); // The feed has already recorded this fault.
+      skipRestOfGeneration(generation, e); // The feed has already recorded this fault.
     } catch (RuntimeException e) {
-      skip(generation, e);
+      skipRestOfGeneration(generation, e);
       report(fault(e));
     } catch (LinkageError e) {
-      skip(generation, new IllegalStateException("cannot load a class or native library: " + e, e));
+      skipRestOfGeneration(
+          generation, new IllegalStateException("cannot load a class or native library: " + e, e));
       report(fault(e));
     }
     return false;
   }
 
-  private void skip(int generation, RuntimeException failure) {
+  private void skipRestOfGeneration(int generation, RuntimeException failure) {
     skippedGeneration = generation;
     consecutiveFailures++;
     listener.failed(this, generation, consecutiveFailures, failure);
@@ -152,7 +156,7 @@ final class FeedHandle {
   }
 
   private void report(KafkaFault fault) {
-    if (isEnded()) {
+    if (isRemovedOrStopped()) {
       return;
     }
     try {
@@ -162,7 +166,7 @@ final class FeedHandle {
     }
   }
 
-  private boolean isEnded() {
+  private boolean isRemovedOrStopped() {
     return removed || worker.isStopped();
   }
 

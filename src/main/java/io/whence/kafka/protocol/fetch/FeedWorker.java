@@ -6,8 +6,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The worker thread that passes fetched records to the {@link PartitionFeed} callbacks. It is separate from the I/O thread so that fetching can continue while records are processed. Tasks run in order, and no task starts after {@link
- * #stop}. The queue has no capacity limit, because the callers limit the number of tasks. They queue at most two Fetch responses per broker and one fetch position request per partition, and they merge consecutive error reports for a partition. Thread-safe.
+ * The worker thread that passes fetched records to the {@link PartitionFeed} callbacks. It is
+ * separate from the I/O thread so that fetching can continue while records are processed. Tasks run
+ * in order, and no task starts after {@link #stop}. The queue has no capacity limit, because the
+ * callers limit the number of tasks. They queue at most two Fetch responses per broker and one
+ * fetch position request per partition, and they merge consecutive error reports for a partition.
+ * Thread-safe.
  */
 final class FeedWorker implements Runnable {
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();

@@ -19,8 +19,9 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Assigns a fetcher's partitions to brokers. Each partition is assigned to the leader named in the latest metadata, and also to its preferred {@link ReadReplica} if it has one. Each partition has a <i>feed</i>, the callback that receives its fetched records. Confined to the I/O
- * thread.
+ * Assigns a fetcher's partitions to brokers. Each partition is assigned to the leader named in the
+ * latest metadata, and also to its preferred {@link ReadReplica} if it has one. Each partition has
+ * a <i>feed</i>, the callback that receives its fetched records. Confined to the I/O thread.
  */
 final class FetchAssignment {
   private static final long SESSION_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
@@ -31,21 +32,21 @@ final class FetchAssignment {
 
   private final FetcherContext context;
   private final Map<TopicPartition, PartitionFetchState> partitions = new LinkedHashMap<>();
-  private final Map<Integer, BrokerFetches> brokers = new HashMap<>();
+  private final Map<Integer, BrokerFetchSession> brokers = new HashMap<>();
   private final List<PartitionFetchState> awaitingMetadata = new ArrayList<>();
 
   /** Newly added partitions, which may have been created after the cached metadata was fetched. */
   private final Set<PartitionFetchState> newPartitions = new HashSet<>();
 
   private boolean partitionsChanged;
-  private long assignedVersion = -1;
+  private long assignedMetadataVersion = -1;
   private long awaitingMetadataSinceMs;
 
   FetchAssignment(FetcherContext context) {
     this.context = context;
   }
 
-  void follow(FeedHandle feed) {
+  void addPartition(FeedHandle feed) {
     PartitionFetchState added = new PartitionFetchState(feed, context);
     partitions.put(added.partition(), added);
     newPartitions.add(added);
@@ -53,7 +54,7 @@ final class FetchAssignment {
     partitionsChanged = true;
   }
 
-  void unfollow(FeedHandle feed) {
+  void removePartition(FeedHandle feed) {
     find(feed)
         .ifPresent(
             state -> {
@@ -64,8 +65,8 @@ final class FetchAssignment {
   }
 
   /**
-   * Rereads the fetch position from a partition's feed,
-   * and discards any in-flight responses for the old position.
+   * Rereads the fetch position from a partition's feed, and discards any in-flight responses for
+   * the old position.
    */
   void reposition(FeedHandle feed) {
     find(feed)
@@ -101,12 +102,12 @@ final class FetchAssignment {
       newPartitions.clear();
     }
     long version = metadata.version();
-    if (partitionsChanged || version != assignedVersion) {
+    if (partitionsChanged || version != assignedMetadataVersion) {
       awaitingMetadata.clear();
       awaitingMetadataSinceMs = nowMs;
       partitions.values().forEach(state -> assign(state, client, nowMs));
       partitionsChanged = false;
-      assignedVersion = version;
+      assignedMetadataVersion = version;
     }
     if (!awaitingMetadata.isEmpty()
         && nowMs - awaitingMetadataSinceMs > context.limits().requestTimeoutMillis()) {
@@ -131,23 +132,25 @@ final class FetchAssignment {
     }
   }
 
-  private BrokerFetches broker(BrokerClient client, Node node) {
-    BrokerFetches broker =
+  private BrokerFetchSession broker(BrokerClient client, Node node) {
+    BrokerFetchSession broker =
         brokers.computeIfAbsent(
             node.id(),
-            id -> new BrokerFetches(context, client, node, follower -> broker(client, follower)));
+            id ->
+                new BrokerFetchSession(
+                    context, client, node, follower -> broker(client, follower)));
     broker.updateAddress(node);
     return broker;
   }
 
   void requestExpedite() {
-    brokers.values().forEach(BrokerFetches::requestExpedite);
+    brokers.values().forEach(BrokerFetchSession::requestExpedite);
   }
 
   /** Sends the fetches that are due, and returns the milliseconds until the next check. */
   long fetch(long nowMs) {
     long waitMs = Long.MAX_VALUE;
-    for (BrokerFetches broker : brokers.values()) {
+    for (BrokerFetchSession broker : brokers.values()) {
       waitMs = Math.min(waitMs, broker.fetch(nowMs));
     }
     return Math.max(0, waitMs);
@@ -155,7 +158,7 @@ final class FetchAssignment {
 
   /** Returns whether any request is in flight. */
   boolean hasRequestsInFlight() {
-    return brokers.values().stream().anyMatch(BrokerFetches::hasRequestInFlight);
+    return brokers.values().stream().anyMatch(BrokerFetchSession::hasRequestInFlight);
   }
 
   void report(KafkaFault fault) {
@@ -163,8 +166,8 @@ final class FetchAssignment {
   }
 
   /**
-   * Unassigns all partitions when the network client is replaced. Their positions are read from the feeds
-   * again, because some fetched responses may not have been delivered.
+   * Unassigns all partitions when the network client is replaced. Their positions are read from the
+   * feeds again, because some fetched responses may not have been delivered.
    */
   void unassignAll() {
     for (PartitionFetchState state : partitions.values()) {
@@ -178,7 +181,7 @@ final class FetchAssignment {
   /** Closes the Fetch sessions, but waits only briefly. */
   void closeSessions(BrokerClient client) {
     long deadline = context.nanos() + SESSION_CLOSE_NANOS;
-    List<BrokerFetches> openSessions = new ArrayList<>(brokers.values());
+    List<BrokerFetchSession> openSessions = new ArrayList<>(brokers.values());
     openSessions.removeIf(broker -> broker.closeSession());
     while (!openSessions.isEmpty() && context.nanos() < deadline) {
       client.poll(SESSION_CLOSE_POLL_MS);

@@ -8,29 +8,39 @@ import org.apache.kafka.common.utils.internals.ExponentialBackoff;
  * The delays between a fetcher's retries. The delay doubles with each retry, and has jitter so that
  * partitions that failed together do not retry together.
  *
- * @param first the delay before the first retry
- * @param longest the maximum delay
+ * @param initialDelay the delay before the first retry
+ * @param maxDelay the maximum delay
  * @param authFailureDelay the delay after an authorization failure, and the maximum delay after a
  *     rejected login
  */
-public record FetchBackoff(Duration first, Duration longest, Duration authFailureDelay) {
+public record FetchBackoff(Duration initialDelay, Duration maxDelay, Duration authFailureDelay) {
   public static final FetchBackoff DEFAULT =
       new FetchBackoff(Duration.ofMillis(100), Duration.ofSeconds(10), Duration.ofMinutes(1));
 
   private static final double JITTER = 0.1;
 
   public FetchBackoff {
-    if (first.toMillis() < 1 || authFailureDelay.toMillis() < 1 || longest.compareTo(first) < 0) {
+    if (initialDelay.toMillis() < 1
+        || authFailureDelay.toMillis() < 1
+        || maxDelay.compareTo(initialDelay) < 0) {
       throw new IllegalArgumentException(
-          "invalid backoff: " + first + " to " + longest + ", auth failure delay " + authFailureDelay);
+          "invalid backoff: "
+              + initialDelay
+              + " to "
+              + maxDelay
+              + ", auth failure delay "
+              + authFailureDelay);
     }
   }
 
-  /** Returns the delay before the given retry. The first retry is number 1; if {@code retry} is less than 1, the delay is 0. */
+  /**
+   * Returns the delay before the given retry. The first retry is number 1; if {@code retry} is less
+   * than 1, the delay is 0.
+   */
   long millis(int retry) {
     return retry <= 0
         ? 0
-        : new ExponentialBackoff(first.toMillis(), 2, longest.toMillis(), JITTER)
+        : new ExponentialBackoff(initialDelay.toMillis(), 2, maxDelay.toMillis(), JITTER)
             .backoff(retry - 1L);
   }
 

@@ -35,7 +35,7 @@ public record FetchLimits(
           Duration.ofSeconds(5),
           FetchBackoff.DEFAULT);
 
-  private static final int SMALL_BYTES = 64 << 10;
+  private static final int SMALL_RESPONSE_BYTES = 64 << 10;
   private static final int PARTITIONS_PER_PAUSE = 125;
   private static final int MAX_PAUSE_FACTOR = 8;
   private static final long MAX_METADATA_AGE_MS = 30_000;
@@ -59,7 +59,7 @@ public record FetchLimits(
    */
   long pauseMillis(long responseBytes, int partitions) {
     long factor = Math.max(1, Math.min(partitions / PARTITIONS_PER_PAUSE, MAX_PAUSE_FACTOR));
-    return responseBytes < SMALL_BYTES ? factor * pause.toMillis() : 0;
+    return responseBytes < SMALL_RESPONSE_BYTES ? factor * pause.toMillis() : 0;
   }
 
   int maxWaitMillis() {
@@ -81,15 +81,20 @@ public record FetchLimits(
   }
 
   /**
-   * Returns the default limits, adjusted by the configured Kafka client settings. The settings can lower the size limits but cannot raise them, because these limits bound memory use. The settings can raise the timeout but cannot lower it.
+   * Returns the default limits, adjusted by the configured Kafka client settings. The settings can
+   * lower the size limits but cannot raise them, because these limits bound memory use. The
+   * settings can raise the timeout but cannot lower it.
    *
    * @throws IllegalArgumentException if a client setting is invalid
    */
-  public static FetchLimits configured(Map<String, ?> clientSettings, Duration requestTimeout) {
+  public static FetchLimits fromClientSettings(
+      Map<String, ?> clientSettings, Duration requestTimeout) {
     AbstractConfig config = ClientFactory.parse(clientSettings);
-    int maxBytes = size(config, ConsumerConfig.FETCH_MAX_BYTES_CONFIG, DEFAULT.maxBytes);
+    int maxBytes =
+        cappedSizeSetting(config, ConsumerConfig.FETCH_MAX_BYTES_CONFIG, DEFAULT.maxBytes);
     int partitionBytes =
-        size(config, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, DEFAULT.partitionMaxBytes);
+        cappedSizeSetting(
+            config, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, DEFAULT.partitionMaxBytes);
     String timeoutKey = ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG;
     Duration clientTimeout =
         clientSettings.containsKey(timeoutKey)
@@ -115,7 +120,7 @@ public record FetchLimits(
             Math.min(MAX_METADATA_AGE_MS, backoff.authFailureDelay().toMillis()));
   }
 
-  private static int size(AbstractConfig config, String key, int max) {
+  private static int cappedSizeSetting(AbstractConfig config, String key, int max) {
     return Math.max(1, Math.min(config.getInt(key), max));
   }
 }

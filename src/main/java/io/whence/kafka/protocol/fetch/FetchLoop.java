@@ -13,8 +13,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The I/O thread of a fetcher: it assigns partitions to leaders, sends Fetch requests and passes the responses to the worker thread. After an unexpected failure, the loop closes the network client and creates a new one after a backoff.
- * Other threads may call only {@link #stop}, {@link #expedite} and {@link #fetchesByName}.
+ * The I/O thread of a fetcher: it assigns partitions to leaders, sends Fetch requests and passes
+ * the responses to the worker thread. After an unexpected failure, the loop closes the network
+ * client and creates a new one after a backoff. Other threads may call only {@link #stop}, {@link
+ * #expedite} and {@link #fetchesByName}.
  */
 final class FetchLoop implements Runnable {
   private final FetcherContext context;
@@ -32,7 +34,7 @@ final class FetchLoop implements Runnable {
     this.context = context;
     assignment = new FetchAssignment(context);
     resumeNanos = context.nanos();
-    context.inbox().onTask(this::wakeup);
+    context.inbox().setWakeupAction(this::wakeup);
   }
 
   FetchAssignment assignment() {
@@ -55,7 +57,10 @@ final class FetchLoop implements Runnable {
     wakeup();
   }
 
-  /** Wakes the I/O thread so that it immediately fetches any partition whose latest records are needed by a client's offset lookup. */
+  /**
+   * Wakes the I/O thread so that it immediately fetches any partition whose latest records are
+   * needed by a client's offset lookup.
+   */
   void expedite() {
     expediteRequested.set(true);
     wakeup();
@@ -123,7 +128,7 @@ final class FetchLoop implements Runnable {
       assignment.requestExpedite();
     }
     current.poll(assignment.fetch(nowMs));
-    Optional<AuthenticationException> rejection = current.takeLoginFailure();
+    Optional<AuthenticationException> rejection = current.getAndClearLoginFailure();
     if (assignment.hasRequestsInFlight()) {
       failures = 0;
       loginFailures = 0;

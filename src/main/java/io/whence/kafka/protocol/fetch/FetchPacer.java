@@ -4,7 +4,9 @@ import io.whence.kafka.Bandwidth;
 import java.util.Collection;
 
 /**
- * Applies the bandwidth limit to one broker's fetches. When the limit is exceeded, rate-limited partitions are temporarily omitted from requests. Partitions without a limit are still fetched. Used by the I/O thread only.
+ * Applies the bandwidth limit to one broker's fetches. When the limit is exceeded, rate-limited
+ * partitions are temporarily omitted from requests. Partitions without a limit are still fetched.
+ * Used by the I/O thread only.
  */
 final class FetchPacer {
   private long resumeMs;
@@ -25,10 +27,11 @@ final class FetchPacer {
   }
 
   void received(PartitionFetchState partition, int bytes, long nowMs) {
-    resumeMs = Math.max(resumeMs, nowMs + partition.feed().bandwidth().charge(bytes));
+    resumeMs = Math.max(resumeMs, nowMs + partition.feed().bandwidth().recordDownload(bytes));
   }
 
   static void throttled(Collection<PartitionFetchState.RequestedPartition> requestedPartitions) {
-    requestedPartitions.forEach(requested -> requested.state().feed().bandwidth().throttled());
+    requestedPartitions.forEach(
+        requested -> requested.state().feed().bandwidth().onBrokerThrottle());
   }
 }

@@ -3,7 +3,8 @@ package io.whence.kafka.protocol.fetch;
 /**
  * Where to fetch a partition from.
  *
- * @param lastEpoch the leader epoch of the last stored batch, or -1; the leader uses it to detect log divergence
+ * @param lastEpoch the leader epoch of the last stored batch, or -1; the leader uses it to detect
+ *     log divergence
  */
 public record FetchPosition(long nextOffset, int lastEpoch) {
   public FetchPosition {

@@ -34,7 +34,7 @@ final class FetchResponseReader {
   private final long nowMs;
   private final BatchHeaderScanner scanner = new BatchHeaderScanner();
   private final List<Runnable> deliveries = new ArrayList<>();
-  private final Map<TopicPartition, LeaderIdAndEpoch> movedLeaders = new HashMap<>();
+  private final Map<TopicPartition, LeaderIdAndEpoch> newLeaders = new HashMap<>();
   private final List<Redirect> redirects = new ArrayList<>();
   private boolean needsMetadata;
   private long bytes;
@@ -49,7 +49,9 @@ final class FetchResponseReader {
    * Creates a reader.
    *
    * @param broker the broker's name in error messages
-   * @param sessionBounds the log bounds (log start offset, high watermark and last stable offset) that the broker last reported for each partition in this Fetch session. They are cached because incremental responses omit unchanged partitions. The reader updates this map
+   * @param sessionBounds the log bounds (log start offset, high watermark and last stable offset)
+   *     that the broker last reported for each partition in this Fetch session. They are cached
+   *     because incremental responses omit unchanged partitions. The reader updates this map
    * @param sentNanos when the request was sent
    */
   FetchResponseReader(
@@ -108,7 +110,7 @@ final class FetchResponseReader {
   private FetchedBounds leaderBounds(RequestedPartition requested, FetchedBounds reported) {
     ReadReplica replica = requested.replica();
     if (replica != null) {
-      return replica.responded(reported.highWatermark(), nowMs);
+      return replica.onFollowerResponse(reported.highWatermark(), nowMs);
     }
     requested.state().useLeader();
     return reported;
@@ -151,7 +153,7 @@ final class FetchResponseReader {
   private void fetched(RequestedPartition requested, ByteBuffer buffer, FetchedBounds bounds) {
     bytes += buffer.remaining();
     scanner.scan(buffer, requested.position());
-    records += scanner.records();
+    records += scanner.recordCount();
     if (scanner.end() == 0 && buffer.hasRemaining()) {
       if (requested.replica() != null && scanner.fault().isPresent()) {
         requested.state().rejectReplica(nowMs);
@@ -203,18 +205,18 @@ final class FetchResponseReader {
       needsMetadata = true;
     } else {
       int epoch = data.currentLeader().leaderEpoch();
-      movedLeaders.put(
+      newLeaders.put(
           state.partition(), new LeaderIdAndEpoch(Optional.of(leader), Optional.of(epoch)));
     }
   }
 
   private void requestPosition(PartitionFetchState state) {
     int generation = state.markPositionRequested();
-    deliveries.add(state.feed().position(generation));
+    deliveries.add(state.feed().positionTask(generation));
   }
 
   private void deliver(PartitionFetchState state, Consumer<PartitionFeed> call) {
-    deliveries.add(state.feed().delivery(state.generation(), call));
+    deliveries.add(state.feed().deliveryTask(state.generation(), call));
   }
 
   /**
@@ -225,8 +227,8 @@ final class FetchResponseReader {
   }
 
   /** Returns the new leaders that the response named for partitions whose leader changed. */
-  Map<TopicPartition, LeaderIdAndEpoch> movedLeaders() {
-    return movedLeaders;
+  Map<TopicPartition, LeaderIdAndEpoch> newLeaders() {
+    return newLeaders;
   }
 
   /** Returns whether a leader changed and the response did not name the new one. */

@@ -6,8 +6,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of tasks that other threads submit to a fetcher's I/O thread. Every accepted task runs, in order.
- * Thread-safe, with one consumer.
+ * A queue of tasks that other threads submit to a fetcher's I/O thread. Every accepted task runs,
+ * in order. Thread-safe, with one consumer.
  */
 final class FetcherInbox {
   private final Object lock = new Object();
@@ -20,7 +20,7 @@ final class FetcherInbox {
   private boolean closed;
 
   /** Sets the action that wakes the I/O thread when a task is posted. */
-  void onTask(Runnable action) {
+  void setWakeupAction(Runnable action) {
     wakeup = action;
   }
 

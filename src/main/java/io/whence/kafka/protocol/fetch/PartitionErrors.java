@@ -16,7 +16,8 @@ final class PartitionErrors {
   /** How soon to retry. */
   enum RetryDelay {
     /**
-     * Retry immediately the first time and then back off, without reporting the first few failures. Used for errors that are normal during a leader change.
+     * Retry immediately the first time and then back off, without reporting the first few failures.
+     * Used for errors that are normal during a leader change.
      */
     QUICK,
     /** Retry with exponential backoff. */

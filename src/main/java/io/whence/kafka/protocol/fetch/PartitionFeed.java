@@ -7,9 +7,10 @@ import io.whence.model.TopicPartition;
 import java.nio.ByteBuffer;
 
 /**
- * A callback, known as a <i>feed</i>, that receives one partition's records from a {@link ReplicaFetcher} and stores them in a local log. Unless noted, the methods are
- * called one at a time on the fetcher's worker thread. A slow call delays the whole fetcher, but no
- * records are lost.
+ * A callback, known as a <i>feed</i>, that receives one partition's records from a {@link
+ * ReplicaFetcher} and stores them in a local log. Unless noted, the methods are called one at a
+ * time on the fetcher's worker thread. A slow call delays the whole fetcher, but no records are
+ * lost.
  *
  * <p>If a method throws, the exception is reported to {@link FetchEvents#feedFailed}, and also to
  * {@link #failed} unless it is a {@link io.whence.model.WhenceException}. After a backoff, fetching
@@ -45,8 +46,9 @@ public interface PartitionFeed {
   void unchanged(FetchedBounds bounds);
 
   /**
-   * Reports that the local log has diverged from the leader's. The feed must truncate the local log to {@code endOffset} or to the end offset of {@code leaderEpoch} in the local log, whichever is lower. The fetcher then reads the
-   * position again, and may report another divergence.
+   * Reports that the local log has diverged from the leader's. The feed must truncate the local log
+   * to {@code endOffset} or to the end offset of {@code leaderEpoch} in the local log, whichever is
+   * lower. The fetcher then reads the position again, and may report another divergence.
    *
    * @param leaderEpoch the leader's largest epoch that is not above the last fetched epoch
    * @param endOffset the exclusive end of that epoch in the leader's log
@@ -79,16 +81,17 @@ public interface PartitionFeed {
   }
 
   /**
-   * Returns the offset that a client's lookup most recently needed the local log to reach, or -1 if there is none. If this offset is beyond the fetch position, the fetcher fetches the partition immediately instead of pausing between requests. Called by the
-   * I/O thread; must not block.
+   * Returns the offset that a client's lookup most recently needed the local log to reach, or -1 if
+   * there is none. If this offset is beyond the fetch position, the fetcher fetches the partition
+   * immediately instead of pausing between requests. Called by the I/O thread; must not block.
    */
   default long awaitedOffset() {
     return -1;
   }
 
   /**
-   * Sets the callback that the feed can run to make the fetcher check {@link #awaitedOffset} again. Called before
-   * the first fetch, from any thread.
+   * Sets the callback that the feed can run to make the fetcher check {@link #awaitedOffset} again.
+   * Called before the first fetch, from any thread.
    */
   default void setFetcherWakeup(Runnable wakeup) {}
 

@@ -30,7 +30,7 @@ final class PartitionFetchState {
 
   private int generation;
   private @Nullable FetchPosition position;
-  private @Nullable BrokerFetches broker;
+  private @Nullable BrokerFetchSession broker;
   private Optional<Integer> epoch = Optional.empty();
   private boolean positionRequested;
   private long notBeforeMs;
@@ -83,7 +83,7 @@ final class PartitionFetchState {
     return topicId;
   }
 
-  void moveTo(BrokerFetches leader, Optional<Integer> leaderEpoch, long nowMs) {
+  void moveTo(BrokerFetchSession leader, Optional<Integer> leaderEpoch, long nowMs) {
     if (leader.equals(broker) && epoch.equals(leaderEpoch)) {
       return;
     }
@@ -95,12 +95,15 @@ final class PartitionFetchState {
     notBeforeMs = Math.min(notBeforeMs, nowMs);
   }
 
-  boolean isLedBy(BrokerFetches candidate) {
+  boolean isLedBy(BrokerFetchSession candidate) {
     return candidate == broker;
   }
 
-  /** Switches to the follower that the leader named as the preferred read replica, unless that follower lags too far behind. */
-  void redirect(BrokerFetches follower, FetchedBounds leaderBounds, long nowMs) {
+  /**
+   * Switches to the follower that the leader named as the preferred read replica, unless that
+   * follower lags too far behind.
+   */
+  void redirect(BrokerFetchSession follower, FetchedBounds leaderBounds, long nowMs) {
     if (leaderBounds.leaderEpoch() != epoch.orElse(-1)) {
       return;
     }
@@ -111,7 +114,7 @@ final class PartitionFetchState {
       replica = current;
       follower.add(this);
     }
-    current.redirected(leaderBounds, follower.isPaused(this, nowMs), nowMs);
+    current.onLeaderRedirect(leaderBounds, follower.isPaused(this, nowMs), nowMs);
     if (current.lagMs(nowMs) > context.limits().requestTimeoutMillis()) {
       rejectReplica(nowMs);
     }
@@ -125,7 +128,8 @@ final class PartitionFetchState {
   }
 
   /**
-   * Switches back to the leader after a follower fails, and temporarily stops the leader from redirecting fetches to followers.
+   * Switches back to the leader after a follower fails, and temporarily stops the leader from
+   * redirecting fetches to followers.
    */
   void rejectReplica(long nowMs) {
     useLeader();
@@ -135,9 +139,11 @@ final class PartitionFetchState {
   }
 
   /**
-   * Returns the milliseconds until the leader should next be polled for its log bounds. Such periodic polling applies only while a follower serves the records. Returns 0 if no follower is in use or if {@code target} is not the leader.
+   * Returns the milliseconds until the leader should next be polled for its log bounds. Such
+   * periodic polling applies only while a follower serves the records. Returns 0 if no follower is
+   * in use or if {@code target} is not the leader.
    */
-  long pollInMs(BrokerFetches target, long nowMs) {
+  long leaderPollInMs(BrokerFetchSession target, long nowMs) {
     return replica != null && isLedBy(target) ? replica.leaderPollInMs(nowMs) : 0;
   }
 
@@ -190,12 +196,15 @@ final class PartitionFetchState {
           failure instanceof WhenceException whenceException
               && !whenceException.reason().isRetriable();
       FetchBackoff backoff = context.limits().backoff();
-      long millis = permanent ? backoff.longest().toMillis() : backoff.millis(consecutiveFailures);
+      long millis = permanent ? backoff.maxDelay().toMillis() : backoff.millis(consecutiveFailures);
       notBeforeMs = nowMs + millis;
     }
   }
 
-  /** Returns the milliseconds until the next fetch. If the position is unknown and the backoff has elapsed, also requests the position from the feed. */
+  /**
+   * Returns the milliseconds until the next fetch. If the position is unknown and the backoff has
+   * elapsed, also requests the position from the feed.
+   */
   long nextFetchInMs(long nowMs) {
     if (feed.isFinished()) {
       return Long.MAX_VALUE;
@@ -211,10 +220,12 @@ final class PartitionFetchState {
   }
 
   /**
-   * Returns whether the next fetch should be expedited (sent without the usual pause between requests), because a client's lookup is waiting for an offset beyond the fetch position. Returns true only once for each such offset, so that a leader
-   * that returns no records is not polled in a loop.
+   * Returns whether the next fetch should be expedited (sent without the usual pause between
+   * requests), because a client's lookup is waiting for an offset beyond the fetch position.
+   * Returns true only once for each such offset, so that a leader that returns no records is not
+   * polled in a loop.
    */
-  boolean pollExpediteRequest() {
+  boolean shouldExpediteFetch() {
     long awaited = feed.awaitedOffset();
     if (awaited == expeditedOffset) {
       return false;
@@ -228,7 +239,7 @@ final class PartitionFetchState {
     return toRequestedPartition(broker);
   }
 
-  RequestedPartition toRequestedPartition(@Nullable BrokerFetches target) {
+  RequestedPartition toRequestedPartition(@Nullable BrokerFetchSession target) {
     if (position == null) {
       throw new IllegalStateException(partition + " has no position");
     }
@@ -274,7 +285,7 @@ final class PartitionFetchState {
         switch (retryDelay) {
           case QUICK -> backoff.millis(failures - 1);
           case SLOW -> backoff.millis(failures);
-          case SLOWEST -> backoff.longest().toMillis();
+          case SLOWEST -> backoff.maxDelay().toMillis();
           case ACCESS -> backoff.authFailureDelay().toMillis();
         };
     notBeforeMs = nowMs + millis;

@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Replicates a set of partitions from one Kafka cluster over dedicated connections. An I/O thread
- * sends Fetch requests, and a worker thread delivers the responses to each partition's <i>feed</i>, the {@link PartitionFeed} callback that stores its records.
- * The fetcher handles leader changes and reconnects, and reports only persistent faults.
+ * sends Fetch requests, and a worker thread delivers the responses to each partition's <i>feed</i>,
+ * the {@link PartitionFeed} callback that stores its records. The fetcher handles leader changes
+ * and reconnects, and reports only persistent faults.
  *
  * <p>Invariant: the records passed to a feed continue where the previous ones ended, or at the
  * position that the feed returned from {@link PartitionFeed#position}. Records of a recreated topic
@@ -75,7 +76,7 @@ public final class ReplicaFetcher implements AutoCloseable {
       throw new IllegalStateException(feed.partition() + " is already being fetched");
     }
     feed.setFetcherWakeup(loop::expedite);
-    context.inbox().post(() -> loop.assignment().follow(handle));
+    context.inbox().post(() -> loop.assignment().addPartition(handle));
   }
 
   /**
@@ -87,7 +88,7 @@ public final class ReplicaFetcher implements AutoCloseable {
     if (handle == null || !handle.isFor(feed) || !feeds.remove(feed.partition(), handle)) {
       return CompletableFuture.completedFuture(null);
     }
-    context.inbox().post(() -> loop.assignment().unfollow(handle));
+    context.inbox().post(() -> loop.assignment().removePartition(handle));
     return handle.remove();
   }
 
@@ -108,7 +109,7 @@ public final class ReplicaFetcher implements AutoCloseable {
   }
 
   /** Completes when the worker has delivered everything that was fetched before this call. */
-  CompletionStage<Void> delivered() {
+  CompletionStage<Void> whenDelivered() {
     return context.worker().barrier();
   }
 
@@ -122,9 +123,9 @@ public final class ReplicaFetcher implements AutoCloseable {
   }
 
   /**
-   * Stops the fetcher and waits for its threads to exit. The wait ends at most two seconds after the first call to {@link #stop}. A
-   * feed call that is still running at that time finishes in the background, and no new call
-   * starts.
+   * Stops the fetcher and waits for its threads to exit. The wait ends at most two seconds after
+   * the first call to {@link #stop}. A feed call that is still running at that time finishes in the
+   * background, and no new call starts.
    */
   @Override
   public void close() {

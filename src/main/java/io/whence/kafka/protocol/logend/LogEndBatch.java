@@ -11,9 +11,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of high watermark lookups for partitions of one topic, made on behalf of one client RPC. Each partition
- * has one <i>entry</i>, which is identified by its index in the batch and is completed exactly
- * once. Thread-safe once submitted.
+ * A batch of high watermark lookups for partitions of one topic, made on behalf of one client RPC.
+ * Each partition has one <i>entry</i>, which is identified by its index in the batch and is
+ * completed exactly once. Thread-safe once submitted.
  */
 public final class LogEndBatch {
   private final String topic;
@@ -24,19 +24,22 @@ public final class LogEndBatch {
   private final int[] leaderEpochs;
 
   /**
-   * Each entry's high watermark plus one. The value 0 means that the entry has no result. Elements are written with release semantics, which also makes the entry's leader epoch visible to other threads.
+   * Each entry's high watermark plus one. The value 0 means that the entry has no result. Elements
+   * are written with release semantics, which also makes the entry's leader epoch visible to other
+   * threads.
    */
-  private final AtomicLongArray ends;
+  private final AtomicLongArray highWatermarksPlusOne;
 
   private final Map<Integer, Throwable> failures = new ConcurrentHashMap<>();
-  private final AtomicInteger completed = new AtomicInteger();
+  private final AtomicInteger completedCount = new AtomicInteger();
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private int size;
 
   /**
    * Creates an empty batch.
    *
-   * @param fallback looks up the entries that {@link LogEndClient} cannot resolve quickly, for example by using the admin client. The fallback must not block
+   * @param fallback looks up the entries that {@link LogEndClient} cannot resolve quickly, for
+   *     example by using the admin client. The fallback must not block
    */
   public LogEndBatch(
       String topic, TopicId topicId, int capacity, BiConsumer<LogEndBatch, int[]> fallback) {
@@ -46,7 +49,7 @@ public final class LogEndBatch {
     partitions = new int[capacity];
     knownEpochs = new int[capacity];
     leaderEpochs = new int[capacity];
-    ends = new AtomicLongArray(capacity);
+    highWatermarksPlusOne = new AtomicLongArray(capacity);
   }
 
   /**
@@ -85,11 +88,11 @@ public final class LogEndBatch {
   }
 
   /** Passes all entries to the fallback that was given to the constructor. */
-  public void decline() {
-    decline(IntStream.range(0, size).toArray());
+  public void passToFallback() {
+    passToFallback(IntStream.range(0, size).toArray());
   }
 
-  void decline(int[] entries) {
+  void passToFallback(int[] entries) {
     fallback.accept(this, entries);
   }
 
@@ -107,21 +110,24 @@ public final class LogEndBatch {
     countCompleted(1);
   }
 
-  /** Stores an entry's result without counting the entry as completed. The caller must count it afterwards by calling {@link #countCompleted}. */
+  /**
+   * Stores an entry's result without counting the entry as completed. The caller must count it
+   * afterwards by calling {@link #countCompleted}.
+   */
   void store(int entry, long highWatermark, int leaderEpoch) {
     leaderEpochs[entry] = leaderEpoch;
-    ends.setRelease(entry, highWatermark + 1);
+    highWatermarksPlusOne.setRelease(entry, highWatermark + 1);
   }
 
   void countCompleted(int entries) {
-    if (completed.addAndGet(entries) == size) {
+    if (completedCount.addAndGet(entries) == size) {
       done.complete(null);
     }
   }
 
   /** Returns whether {@link #offset} and {@link #leaderEpoch} are valid. */
   public boolean hasResult(int entry) {
-    return ends.getAcquire(entry) > 0;
+    return highWatermarksPlusOne.getAcquire(entry) > 0;
   }
 
   public @Nullable Throwable failure(int entry) {
@@ -129,7 +135,7 @@ public final class LogEndBatch {
   }
 
   public long offset(int entry) {
-    return ends.getAcquire(entry) - 1;
+    return highWatermarksPlusOne.getAcquire(entry) - 1;
   }
 
   public int leaderEpoch(int entry) {

@@ -9,7 +9,9 @@ import java.util.concurrent.ThreadFactory;
 /**
  * Lists log end offsets without the admin client's per-call overhead, on connections that are not
  * shared with Fetch requests. It handles only partitions whose leader is known and responds
- * promptly without an error. All other partitions are passed to the fallback of their {@link LogEndBatch}. The fallback is a slower lookup that handles retries and reports errors. Thread-safe.
+ * promptly without an error. All other partitions are passed to the fallback of their {@link
+ * LogEndBatch}. The fallback is a slower lookup that handles retries and reports errors.
+ * Thread-safe.
  */
 public final class LogEndClient implements AutoCloseable {
   private final NetworkLoop<List<LogEndBatch>> loop;
@@ -21,11 +23,12 @@ public final class LogEndClient implements AutoCloseable {
             requestTimeout,
             threads,
             LogEndSession::new,
-            (batches, cause) -> batches.forEach(LogEndBatch::decline));
+            (batches, cause) -> batches.forEach(LogEndBatch::passToFallback));
   }
 
   /**
-   * Submits the lookups for one client RPC without blocking. Every partition in the batches is eventually either completed or passed to the fallback.
+   * Submits the lookups for one client RPC without blocking. Every partition in the batches is
+   * eventually either completed or passed to the fallback.
    */
   public void submit(List<LogEndBatch> batches) {
     if (loop.isOpen()) {
@@ -33,7 +36,7 @@ public final class LogEndClient implements AutoCloseable {
     } else {
       // Creating the network client can be slow. Pass these batches to the fallback, and submit an
       // empty list to start the client for later calls.
-      batches.forEach(LogEndBatch::decline);
+      batches.forEach(LogEndBatch::passToFallback);
       loop.submit(List.of());
     }
   }

@@ -14,19 +14,21 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ListOffsets request for log end offsets. It combines the lookups of all {@link LogEndBatch}es that arrived before the request was sent. An <i>entry</i> is the lookup of one partition in a batch. Confined to the
- * I/O thread.
+ * One ListOffsets request for log end offsets. It combines the lookups of all {@link LogEndBatch}es
+ * that arrived before the request was sent. An <i>entry</i> is the lookup of one partition in a
+ * batch. Confined to the I/O thread.
  */
 final class LogEndRequest {
   /** Added to leader epochs so that they are all positive, including the -1 of an unknown epoch. */
   private static final int EPOCH_BIAS = 2;
 
   private final Map<String, Topic> topics = new HashMap<>();
-  private @Nullable PendingEntries current;
+  private @Nullable PendingEntries currentEntries;
 
   /**
    * The requested partitions of one topic. {@code epochs} is indexed by partition, and holds the
-   * leader epoch plus {@value #EPOCH_BIAS}, or 0 if the partition is not requested. Indexing by partition ensures that each partition is requested only once, because Kafka rejects duplicates.
+   * leader epoch plus {@value #EPOCH_BIAS}, or 0 if the partition is not requested. Indexing by
+   * partition ensures that each partition is requested only once, because Kafka rejects duplicates.
    */
   private static final class Topic {
     private final List<PendingEntries> pendingByBatch = new ArrayList<>(1);
@@ -94,12 +96,12 @@ final class LogEndRequest {
   }
 
   void add(LogEndBatch batch, int entry, int leaderEpoch) {
-    PendingEntries pending = current;
+    PendingEntries pending = currentEntries;
     if (pending == null || pending.batch != batch) {
       pending =
           new PendingEntries(topics.computeIfAbsent(batch.topic(), name -> new Topic()), batch);
       pending.topic.pendingByBatch.add(pending);
-      current = pending;
+      currentEntries = pending;
     }
     pending.add(entry);
     pending.topic.addPartition(batch.partition(entry), leaderEpoch);
@@ -133,18 +135,18 @@ final class LogEndRequest {
    * Passes the entries that have no result to their batch's fallback lookup, and returns whether
    * there were any.
    */
-  boolean declineRest() {
+  boolean passUnresolvedToFallback() {
     boolean anyDeclined = false;
     for (Topic topic : topics.values()) {
       for (PendingEntries pending : topic.pendingByBatch) {
         if (pending.count > 0) {
           anyDeclined = true;
-          pending.batch.decline(Arrays.copyOf(pending.entries, pending.count));
+          pending.batch.passToFallback(Arrays.copyOf(pending.entries, pending.count));
         }
       }
     }
     topics.clear();
-    current = null;
+    currentEntries = null;
     return anyDeclined;
   }
 }

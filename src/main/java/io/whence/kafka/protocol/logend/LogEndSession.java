@@ -18,12 +18,16 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes log end requests to leaders, with one request in flight per broker. An <i>entry</i> is the lookup of one partition in a {@link LogEndBatch}. A new entry always waits for the next request, because a request that is already in flight may return an offset that the broker read before the lookup started. An entry that cannot be resolved quickly is passed to the batch's slower fallback lookup. Confined to the I/O
- * thread.
+ * Routes log end requests to leaders, with one request in flight per broker. An <i>entry</i> is the
+ * lookup of one partition in a {@link LogEndBatch}. A new entry always waits for the next request,
+ * because a request that is already in flight may return an offset that the broker read before the
+ * lookup started. An entry that cannot be resolved quickly is passed to the batch's slower fallback
+ * lookup. Confined to the I/O thread.
  */
 final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
   /**
-   * A broker that takes longer than this to respond may have lost its leadership, so its entries are passed to the fallback.
+   * A broker that takes longer than this to respond may have lost its leadership, so its entries
+   * are passed to the fallback.
    */
   private static final long SLOW_RESPONSE_MS = 250;
 
@@ -68,7 +72,7 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
       if (leader == null || topic.epochs[partition] < batch.knownEpoch(entry)) {
         unrouted.add(entry);
       } else {
-        leader.next().add(batch, entry, topic.epochs[partition]);
+        leader.nextRequest().add(batch, entry, topic.epochs[partition]);
       }
     }
     int[] fallbackEntries = unrouted.build().toArray();
@@ -77,7 +81,7 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
       if (!isNewTopic) {
         router.refreshMetadata();
       }
-      batch.decline(fallbackEntries);
+      batch.passToFallback(fallbackEntries);
     }
   }
 
@@ -106,13 +110,13 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
 
   @Override
   public void failAll(KafkaFault cause) {
-    brokers.values().forEach(Broker::declineAll);
+    brokers.values().forEach(Broker::passAllToFallback);
   }
 
   private final class Broker {
     private final Node node;
 
-    private @Nullable LogEndRequest next;
+    private @Nullable LogEndRequest nextRequest;
     private @Nullable LogEndRequest inFlight;
     private long sentMs;
 
@@ -120,28 +124,28 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
       this.node = node;
     }
 
-    LogEndRequest next() {
-      if (next == null) {
-        next = new LogEndRequest();
+    LogEndRequest nextRequest() {
+      if (nextRequest == null) {
+        nextRequest = new LogEndRequest();
       }
-      return next;
+      return nextRequest;
     }
 
     void send(long nowMs) {
-      LogEndRequest request = next;
+      LogEndRequest request = nextRequest;
       if (inFlight != null) {
         if (nowMs - sentMs > SLOW_RESPONSE_MS) {
-          declineAll();
+          passAllToFallback();
         }
       } else if (request != null) {
         if (router.isReady(node)) {
-          next = null;
+          nextRequest = null;
           inFlight = request;
           sentMs = nowMs;
           router.send(
               node, request.build(router.timeoutMs()), response -> received(request, response));
         } else {
-          declineAll();
+          passAllToFallback();
         }
       }
     }
@@ -151,18 +155,18 @@ final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
       if (response.responseBody() instanceof ListOffsetsResponse offsets) {
         request.complete(offsets);
       }
-      if (request.declineRest()) {
+      if (request.passUnresolvedToFallback()) {
         router.refreshMetadata();
       }
     }
 
-    void declineAll() {
+    void passAllToFallback() {
       if (inFlight != null) {
-        inFlight.declineRest();
+        inFlight.passUnresolvedToFallback();
       }
-      if (next != null) {
-        next.declineRest();
-        next = null;
+      if (nextRequest != null) {
+        nextRequest.passUnresolvedToFallback();
+        nextRequest = null;
       }
     }
   }

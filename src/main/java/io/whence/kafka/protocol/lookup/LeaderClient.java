@@ -14,7 +14,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.LongConsumer;
 
 /**
- * Sends ListOffsets and Fetch requests to partition leaders to serve offset lookups. This client does not share connections with the replica fetchers, because their long-polling Fetch requests would delay the lookups. Thread-safe.
+ * Sends ListOffsets and Fetch requests to partition leaders to serve offset lookups. This client
+ * does not share connections with the replica fetchers, because their long-polling Fetch requests
+ * would delay the lookups. Thread-safe.
  */
 public final class LeaderClient implements Brokers, AutoCloseable {
   private static final int MAX_BYTES_IN_FLIGHT = 64 << 20;
@@ -23,7 +25,7 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   private final NetworkLoop<List<PartitionRequest>> loop;
 
   @GuardedBy("this")
-  private List<PartitionRequest> unflushed = new ArrayList<>();
+  private List<PartitionRequest> queuedRequests = new ArrayList<>();
 
   /**
    * Creates a client.
@@ -55,7 +57,7 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Listed> listOffset(
+  public CompletableFuture<ListedOffset> listOffset(
       Brokers.Target target, long timestampMs, Duration timeout) {
     PartitionRequest.Api api =
         timestampMs <= MAX_TIMESTAMP
@@ -78,7 +80,7 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   }
 
   private synchronized PartitionRequest queue(PartitionRequest request) {
-    unflushed.add(request);
+    queuedRequests.add(request);
     return request;
   }
 
@@ -86,8 +88,8 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   public void flush() {
     List<PartitionRequest> requests;
     synchronized (this) {
-      requests = unflushed;
-      unflushed = new ArrayList<>();
+      requests = queuedRequests;
+      queuedRequests = new ArrayList<>();
     }
     if (!requests.isEmpty()) {
       loop.submit(requests);

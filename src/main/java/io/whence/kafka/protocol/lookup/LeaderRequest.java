@@ -42,16 +42,16 @@ final class LeaderRequest {
   private final String broker;
   private final LeaderRouter router;
   private final LeaderMetadata metadata;
-  private final PartitionRequest first;
+  private final PartitionRequest firstRequest;
   private final Map<TopicPartition, PartitionRequest> requests = new LinkedHashMap<>();
   private final Map<Uuid, String> topicNames = new HashMap<>();
   private int maxBytes;
 
-  LeaderRequest(LeaderRouter router, Node leader, PartitionRequest first) {
+  LeaderRequest(LeaderRouter router, Node leader, PartitionRequest firstRequest) {
     this.broker = BrokerClient.describe(leader);
     this.router = router;
     this.metadata = router.metadata();
-    this.first = first;
+    this.firstRequest = firstRequest;
   }
 
   /**
@@ -60,10 +60,10 @@ final class LeaderRequest {
    */
   boolean add(PartitionRequest request) {
     boolean fits =
-        request.api() == first.api()
-            && (first.api() != PartitionRequest.Api.SPECIAL_TIMESTAMP
-                || request.value() == first.value())
-            && request.isReadCommitted() == first.isReadCommitted()
+        request.api() == firstRequest.api()
+            && (firstRequest.api() != PartitionRequest.Api.SPECIAL_TIMESTAMP
+                || request.timestampOrOffset() == firstRequest.timestampOrOffset())
+            && request.isReadCommitted() == firstRequest.isReadCommitted()
             && maxBytes < MAX_FETCH_BYTES
             && requests.putIfAbsent(request.partition(), request) == null;
     maxBytes += fits ? request.maxBytes() : 0;
@@ -76,8 +76,12 @@ final class LeaderRequest {
 
   AbstractRequest.Builder<?> build() {
     IsolationLevel isolation =
-        first.isReadCommitted() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
-    return first.api() == PartitionRequest.Api.FETCH ? fetch(isolation) : listOffsets(isolation);
+        firstRequest.isReadCommitted()
+            ? IsolationLevel.READ_COMMITTED
+            : IsolationLevel.READ_UNCOMMITTED;
+    return firstRequest.api() == PartitionRequest.Api.FETCH
+        ? fetch(isolation)
+        : listOffsets(isolation);
   }
 
   private ListOffsetsRequest.Builder listOffsets(IsolationLevel isolation) {
@@ -88,15 +92,16 @@ final class LeaderRequest {
                 topicPartition,
                 new ListOffsetsPartition()
                     .setPartitionIndex(topicPartition.partition())
-                    .setTimestamp(request.value())
-                    .setCurrentLeaderEpoch(metadata.currentLeader(topicPartition).epoch.orElse(-1))));
+                    .setTimestamp(request.timestampOrOffset())
+                    .setCurrentLeaderEpoch(
+                        metadata.currentLeader(topicPartition).epoch.orElse(-1))));
     return ListOffsetsRequest.Builder.forConsumer(
             true,
             isolation,
-            first.value() == Brokers.MAX_TIMESTAMP,
-            first.value() == Brokers.EARLIEST_LOCAL,
-            first.value() == Brokers.LATEST_TIERED,
-            first.value() == Brokers.EARLIEST_PENDING_UPLOAD)
+            firstRequest.timestampOrOffset() == Brokers.MAX_TIMESTAMP,
+            firstRequest.timestampOrOffset() == Brokers.EARLIEST_LOCAL,
+            firstRequest.timestampOrOffset() == Brokers.LATEST_TIERED,
+            firstRequest.timestampOrOffset() == Brokers.EARLIEST_PENDING_UPLOAD)
         .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(partitions))
         .setTimeoutMs(router.timeoutMs());
   }
@@ -111,7 +116,7 @@ final class LeaderRequest {
               topicPartition,
               new FetchRequest.PartitionData(
                   id,
-                  request.value(),
+                  request.timestampOrOffset(),
                   FetchRequest.INVALID_LOG_START_OFFSET,
                   request.maxBytes(),
                   metadata.currentLeader(topicPartition).epoch));
@@ -128,13 +133,14 @@ final class LeaderRequest {
   }
 
   /**
-   * Completes the partition requests or schedules their retry. Returns the number of record bytes in the response.
+   * Completes the partition requests or schedules their retry. Returns the number of record bytes
+   * in the response.
    */
   long complete(ClientResponse response) {
     if (response.versionMismatch() != null) {
       for (PartitionRequest request : requests()) {
-        if (request.value() == Brokers.MAX_TIMESTAMP) {
-          request.listOffsetsResult().complete(Brokers.Listed.NONE);
+        if (request.timestampOrOffset() == Brokers.MAX_TIMESTAMP) {
+          request.listOffsetsResult().complete(Brokers.ListedOffset.NONE);
         } else {
           request.fail(
               new KafkaFault(
@@ -165,7 +171,7 @@ final class LeaderRequest {
           request
               .listOffsetsResult()
               .complete(
-                  new Brokers.Listed(
+                  new Brokers.ListedOffset(
                       partition.offset(), partition.timestamp(), partition.leaderEpoch()));
         }
       }
@@ -197,7 +203,9 @@ final class LeaderRequest {
                     broker + " omitted the partition (" + response.error() + ")"),
                 router.nowMs());
           } else if (succeededOrHandleError(request, Errors.forCode(data.errorCode()))) {
-            request.fetchResult().complete(batches(request.value(), data, largestFirstBatchBytes));
+            request
+                .fetchResult()
+                .complete(batches(request.timestampOrOffset(), data, largestFirstBatchBytes));
           }
         });
     return bytes;
@@ -211,7 +219,8 @@ final class LeaderRequest {
             : data.abortedTransactions().stream()
                 .map(txn -> new FetchedBatches.Aborted(txn.producerId(), txn.firstOffset()))
                 .toList();
-    return new FetchedBatches(offset, data.logStartOffset(), records(data), aborted, largestFirstBatchBytes);
+    return new FetchedBatches(
+        offset, data.logStartOffset(), records(data), aborted, largestFirstBatchBytes);
   }
 
   private static ByteBuffer records(FetchResponseData.PartitionData data) {
@@ -227,7 +236,9 @@ final class LeaderRequest {
     if (error == Errors.OFFSET_OUT_OF_RANGE) {
       request.fail(
           KafkaFault.unavailable(
-              "offset " + request.value() + " was deleted or truncated during the request; retry"));
+              "offset "
+                  + request.timestampOrOffset()
+                  + " was deleted or truncated during the request; retry"));
     } else if (fault.reason().isRetriable()) {
       router.refreshMetadata();
       request.retry(fault, router.nowMs());

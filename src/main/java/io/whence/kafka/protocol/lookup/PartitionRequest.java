@@ -26,9 +26,10 @@ final class PartitionRequest implements LeaderRouter.Routable {
 
   private final Brokers.Target target;
   private final Api api;
-  private final long value;
+  private final long timestampOrOffset;
   private final int maxBytes;
-  private final CompletableFuture<Brokers.Listed> listOffsetsResult = new CompletableFuture<>();
+  private final CompletableFuture<Brokers.ListedOffset> listOffsetsResult =
+      new CompletableFuture<>();
   private final CompletableFuture<FetchedBatches> fetchResult = new CompletableFuture<>();
   private final long deadlineMs;
   private long retryUntilMs = Long.MAX_VALUE;
@@ -36,7 +37,10 @@ final class PartitionRequest implements LeaderRouter.Routable {
   private KafkaFault lastFault = KafkaFault.unavailable("no broker responded in time");
 
   /**
-   * The kind of request. {@code SPECIAL_TIMESTAMP} is a ListOffsets request for one of the newer sentinel timestamps, such as MAX_TIMESTAMP. It is not batched with requests for other timestamps, because each sentinel requires a newer ListOffsets version that the broker may not support.
+   * The kind of request. {@code SPECIAL_TIMESTAMP} is a ListOffsets request for one of the newer
+   * sentinel timestamps, such as MAX_TIMESTAMP. It is not batched with requests for other
+   * timestamps, because each sentinel requires a newer ListOffsets version that the broker may not
+   * support.
    */
   enum Api {
     LIST_OFFSETS,
@@ -44,11 +48,15 @@ final class PartitionRequest implements LeaderRouter.Routable {
     FETCH
   }
 
-  /** Creates a request. {@code timestampOrOffset} is the timestamp to search for or the offset to fetch. */
-  PartitionRequest(Brokers.Target target, Api api, long timestampOrOffset, int maxBytes, long deadlineMs) {
+  /**
+   * Creates a request. {@code timestampOrOffset} is the timestamp to search for or the offset to
+   * fetch.
+   */
+  PartitionRequest(
+      Brokers.Target target, Api api, long timestampOrOffset, int maxBytes, long deadlineMs) {
     this.target = target;
     this.api = api;
-    this.value = timestampOrOffset;
+    this.timestampOrOffset = timestampOrOffset;
     this.maxBytes = maxBytes;
     this.deadlineMs = deadlineMs;
   }
@@ -71,15 +79,15 @@ final class PartitionRequest implements LeaderRouter.Routable {
     return api;
   }
 
-  long value() {
-    return value;
+  long timestampOrOffset() {
+    return timestampOrOffset;
   }
 
   int maxBytes() {
     return maxBytes;
   }
 
-  CompletableFuture<Brokers.Listed> listOffsetsResult() {
+  CompletableFuture<Brokers.ListedOffset> listOffsetsResult() {
     return listOffsetsResult;
   }
 

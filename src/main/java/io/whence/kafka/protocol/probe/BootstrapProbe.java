@@ -35,10 +35,11 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * advertised listener as a timeout. Each instance is used once, by one thread.
  */
 public final class BootstrapProbe {
-  private static final String ID = "0";
+  private static final String CONNECTION_ID = "0";
 
   /**
-   * The response size limit. A TLS listener replies to a plaintext request with a TLS alert, whose first bytes look like a response size of 336 MiB. The limit rejects such a reply too.
+   * The response size limit. A TLS listener replies to a plaintext request with a TLS alert, whose
+   * first bytes look like a response size of 336 MiB. The limit rejects such a reply too.
    */
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
@@ -57,7 +58,7 @@ public final class BootstrapProbe {
   private final Selector selector;
   private final String protocol;
   private final long deadlineNanos;
-  private int responses;
+  private int responseCount;
 
   private BootstrapProbe(Selector selector, String protocol, Duration timeout) {
     this.selector = selector;
@@ -81,7 +82,7 @@ public final class BootstrapProbe {
                 ClientUtils.createChannelBuilder(new AdminClientConfig(settings), Time.SYSTEM, log),
                 log)) {
       int buffer = Selectable.USE_DEFAULT_BUFFER_SIZE;
-      selector.connect(ID, new InetSocketAddress(host, port), buffer, buffer);
+      selector.connect(CONNECTION_ID, new InetSocketAddress(host, port), buffer, buffer);
       return new BootstrapProbe(selector, ClientSecurity.protocol(settings), timeout).probe();
     } catch (IOException | KafkaException e) {
       Throwable cause = e;
@@ -93,7 +94,7 @@ public final class BootstrapProbe {
   }
 
   private Result probe() throws IOException {
-    while (!selector.isChannelReady(ID)) {
+    while (!selector.isChannelReady(CONNECTION_ID)) {
       if (!poll()) {
         return failure();
       }
@@ -121,14 +122,14 @@ public final class BootstrapProbe {
 
   private Optional<AbstractResponse> call(AbstractRequest request) throws IOException {
     RequestHeader header =
-        new RequestHeader(request.apiKey(), request.version(), "whence-probe", responses);
-    selector.send(new NetworkSend(ID, request.toSend(header)));
+        new RequestHeader(request.apiKey(), request.version(), "whence-probe", responseCount);
+    selector.send(new NetworkSend(CONNECTION_ID, request.toSend(header)));
     do {
       if (!poll()) {
         return Optional.empty();
       }
     } while (selector.completedReceives().isEmpty());
-    responses++;
+    responseCount++;
     return Optional.of(
         AbstractResponse.parseResponse(
             selector.completedReceives().iterator().next().payload(), header));
@@ -141,7 +142,7 @@ public final class BootstrapProbe {
   }
 
   private Result failure() {
-    ChannelState state = selector.disconnected().get(ID);
+    ChannelState state = selector.disconnected().get(CONNECTION_ID);
     if (state == null) {
       return new Result(List.of(), Optional.empty());
     }
@@ -155,7 +156,7 @@ public final class BootstrapProbe {
     boolean sasl = protocol.startsWith("SASL_");
     // A SASL listener responds to ApiVersions, then closes the connection if the next request is
     // not a SASL handshake.
-    if (responses > 0 && !sasl) {
+    if (responseCount > 0 && !sasl) {
       return problem(
           "requires a SASL login; set security.protocol=%s, sasl.mechanism and sasl.jaas.config"
               .formatted(tls ? "SASL_SSL" : "SASL_PLAINTEXT"));

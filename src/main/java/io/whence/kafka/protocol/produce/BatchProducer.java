@@ -92,7 +92,7 @@ public final class BatchProducer implements AutoCloseable {
         new PendingBatch(
             new PendingBatch.Target(source, topicId, partition),
             records.stream().map(record -> record.timestamp().orElse(nowMs)).toList(),
-            RecordBatchBuilder.createTime(records, codec, nowMs),
+            RecordBatchBuilder.buildWithCreateTime(records, codec, nowMs),
             loop.nowMs(),
             new CompletableFuture<>());
     long size = (long) batch.bytes().capacity() + BATCH_OVERHEAD_BYTES;

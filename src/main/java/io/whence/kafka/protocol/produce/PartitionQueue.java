@@ -41,7 +41,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
   private boolean inFlight;
   private boolean mayHaveBeenWritten;
   private long notBeforeMs;
-  private long acknowledgedMs;
+  private long lastAcknowledgedMs;
   private KafkaFault lastFault = TIMED_OUT;
 
   record Producer(long id, short epoch) {}
@@ -73,7 +73,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
   }
 
   boolean isIdleSince(long sinceMs) {
-    return isEmpty() && acknowledgedMs < sinceMs;
+    return isEmpty() && lastAcknowledgedMs < sinceMs;
   }
 
   boolean isDue(long nowMs) {
@@ -81,18 +81,20 @@ final class PartitionQueue implements LeaderRouter.Routable {
   }
 
   /**
-   * Fails the batches that were queued before {@code cutoffMs}. Does nothing if a batch is in flight, or if the broker has acknowledged a batch since {@code cutoffMs}.
+   * Fails the batches that were queued before {@code cutoffMs}. Does nothing if a batch is in
+   * flight, or if the broker has acknowledged a batch since {@code cutoffMs}.
    */
   void expire(long cutoffMs) {
     while (!inFlight
         && !isEmpty()
-        && Math.max(acknowledgedMs, batches.element().queuedMs()) < cutoffMs) {
+        && Math.max(lastAcknowledgedMs, batches.element().queuedMs()) < cutoffMs) {
       fail(lastFault);
     }
   }
 
   /**
-   * Assigns the newest producer ID to this queue if the queue has none and has not used that ID before. Returns false if the caller must request a new ID with InitProducerId.
+   * Assigns the newest producer ID to this queue if the queue has none and has not used that ID
+   * before. Returns false if the caller must request a new ID with InitProducerId.
    */
   boolean ensureProducer(@Nullable Producer newest) {
     if (producer == null && newest != null && newest.id() != usedProducerId) {
@@ -155,7 +157,8 @@ final class PartitionQueue implements LeaderRouter.Routable {
               nextBatchBytes());
       case INVALID_TIMESTAMP -> rejectRecord(ErrorReason.INVALID_TIMESTAMP, text, response);
       case INVALID_RECORD -> rejectRecord(ErrorReason.INVALID_ARGUMENT, text, response);
-      case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> fail(denied(error));
+      case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED ->
+          fail(authorizationFault(error));
       // The outcome is unknown. Even NOT_LEADER_OR_FOLLOWER does not prove that the write failed:
       // the broker may have appended the batch and then lost leadership while waiting for
       // replication.
@@ -163,7 +166,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
     }
   }
 
-  static KafkaFault denied(Errors error) {
+  static KafkaFault authorizationFault(Errors error) {
     return new KafkaFault(
         ErrorReason.NOT_AUTHORIZED,
         "the broker returned " + error.name() + "; grant this server the WRITE ACL on the topic");
@@ -174,7 +177,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
     sequence = (sequence + batch.recordCount()) & Integer.MAX_VALUE;
     mayHaveBeenWritten = false;
     lastFault = TIMED_OUT;
-    acknowledgedMs = nowMs;
+    lastAcknowledgedMs = nowMs;
     batch.result().complete(new OffsetRange(baseOffset, baseOffset + batch.recordCount()));
   }
 

@@ -48,29 +48,29 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   private final Map<PendingBatch.Target, PartitionQueue> queues = new HashMap<>();
 
   /** The queues that have batches, least recently served first. */
-  private final Set<PartitionQueue> active = new LinkedHashSet<>();
+  private final Set<PartitionQueue> activeQueues = new LinkedHashSet<>();
 
   private PartitionQueue.@Nullable Producer producer;
-  private long evictedMs;
+  private long lastEvictionMs;
 
   ProduceSession(LeaderRouter router, long deliveryTimeoutMs, int maxRequestBytes) {
     this.router = router;
     this.deliveryTimeoutMs = deliveryTimeoutMs;
     this.maxRequestBytes = maxRequestBytes;
-    evictedMs = router.nowMs();
+    lastEvictionMs = router.nowMs();
   }
 
   @Override
   public void add(PendingBatch batch) {
     PartitionQueue queue = queues.computeIfAbsent(batch.target(), PartitionQueue::new);
     queue.add(batch);
-    active.add(queue);
+    activeQueues.add(queue);
   }
 
   @Override
   public long send(long nowMs) {
     Map<Node, List<PartitionQueue>> ready = new HashMap<>();
-    for (PartitionQueue queue : active) {
+    for (PartitionQueue queue : activeQueues) {
       queue.expire(nowMs - deliveryTimeoutMs);
       if (queue.isDue(nowMs)) {
         router
@@ -79,7 +79,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
                 leader -> ready.computeIfAbsent(leader, key -> new ArrayList<>()).add(queue));
       }
     }
-    active.removeIf(PartitionQueue::isEmpty);
+    activeQueues.removeIf(PartitionQueue::isEmpty);
     ready.forEach(
         (leader, readyQueues) -> {
           Map<TopicPartition, PartitionQueue> selected = selectForRequest(readyQueues);
@@ -90,11 +90,12 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
           }
         });
     evictIdle(nowMs);
-    return active.isEmpty() ? Long.MAX_VALUE : BUSY_POLL_MS;
+    return activeQueues.isEmpty() ? Long.MAX_VALUE : BUSY_POLL_MS;
   }
 
   /**
-   * Selects the queues for one request, up to {@code max.request.size}. A batch that exceeds this limit is sent alone, because it cannot be split and the broker may still accept it.
+   * Selects the queues for one request, up to {@code max.request.size}. A batch that exceeds this
+   * limit is sent alone, because it cannot be split and the broker may still accept it.
    */
   private Map<TopicPartition, PartitionQueue> selectForRequest(List<PartitionQueue> readyQueues) {
     Map<TopicPartition, PartitionQueue> selected = new HashMap<>();
@@ -111,8 +112,8 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   }
 
   private void evictIdle(long nowMs) {
-    if (nowMs - evictedMs > IDLE_MS) {
-      evictedMs = nowMs;
+    if (nowMs - lastEvictionMs > IDLE_MS) {
+      lastEvictionMs = nowMs;
       if (queues.values().removeIf(queue -> queue.isIdleSince(nowMs - IDLE_MS))) {
         // The evicted queues' sequence numbers are lost, so new queues need a new producer ID.
         producer = null;
@@ -138,7 +139,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
           } else if (body.error() == Errors.CLUSTER_AUTHORIZATION_FAILED) {
             readyQueues.stream()
                 .filter(queue -> !queue.ensureProducer(producer))
-                .forEach(queue -> queue.failAll(PartitionQueue.denied(body.error())));
+                .forEach(queue -> queue.failAll(PartitionQueue.authorizationFault(body.error())));
           } else {
             readyQueues.forEach(
                 queue ->
@@ -150,10 +151,10 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
 
   private void produce(Node node, Map<TopicPartition, PartitionQueue> selected) {
     for (PartitionQueue queue : selected.values()) {
-      active.remove(queue);
-      active.add(queue);
+      activeQueues.remove(queue);
+      activeQueues.add(queue);
     }
-    List<TopicProduceData> topics = takeBatches(selected);
+    List<TopicProduceData> topics = prepareTopicData(selected);
     Map<Uuid, String> names = new HashMap<>();
     topics.forEach(topic -> names.put(topic.topicId(), topic.name()));
 
@@ -180,9 +181,11 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   }
 
   /**
-   * Marks the next batch of each queue as in flight, and returns the batches grouped by topic. The grouping key includes the topic name as well as the ID, because all topics without an ID share the zero UUID.
+   * Marks the next batch of each queue as in flight, and returns the batches grouped by topic. The
+   * grouping key includes the topic name as well as the ID, because all topics without an ID share
+   * the zero UUID.
    */
-  static List<TopicProduceData> takeBatches(Map<TopicPartition, PartitionQueue> selected) {
+  static List<TopicProduceData> prepareTopicData(Map<TopicPartition, PartitionQueue> selected) {
     Map<Map.Entry<String, Uuid>, TopicProduceData> topics = new HashMap<>();
     selected.forEach(
         (partition, queue) -> {
@@ -215,7 +218,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
 
   @Override
   public void failAll(KafkaFault cause) {
-    active.forEach(queue -> queue.failAll(cause));
+    activeQueues.forEach(queue -> queue.failAll(cause));
   }
 
   /**

@@ -20,25 +20,29 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads one chunk of a backfill, which extends a replica to older offsets. The chunk is a range of records that ends at the replica's first offset. It is staged in a {@link BackfillLog} until it is complete. Only the fetcher thread modifies the state; any thread may read it.
+ * Downloads one chunk of a backfill, which extends a replica to older offsets. The chunk is a range
+ * of records that ends at the replica's first offset. It is staged in a {@link BackfillLog} until
+ * it is complete. Only the fetcher thread modifies the state; any thread may read it.
  */
 final class Backfill implements PartitionFeed {
   private final FollowedPartition replica;
   private final BackfillLog log;
   private final Bandwidth bandwidth;
   private final IndexDemand demand;
-  private final Runnable onEnd;
-  private final int truncations;
-  private final long fetchedSinceNanos;
+  private final Runnable onFinished;
+  private final int initialTruncationCount;
+  private final long downloadStartNanos;
 
   /**
-   * Whether the chunk is fully downloaded. This flag is set only after a Fetch response, so that the leader checks the chunk for divergence even if the download had finished before a restart.
+   * Whether the chunk is fully downloaded. This flag is set only after a Fetch response, so that
+   * the leader checks the chunk for divergence even if the download had finished before a restart.
    */
   private volatile boolean complete;
 
   /** Whether the leader reported a diverging epoch or an out-of-range offset. */
   private volatile boolean rejected;
-  private volatile boolean capped;
+
+  private volatile boolean limitReached;
   private volatile @Nullable String problem;
 
   Backfill(
@@ -51,9 +55,9 @@ final class Backfill implements PartitionFeed {
     this.replica = replica;
     this.log = log;
     this.bandwidth = bandwidth;
-    this.onEnd = onFinished;
-    this.truncations = replica.truncations();
-    this.fetchedSinceNanos =
+    this.onFinished = onFinished;
+    this.initialTruncationCount = replica.truncations();
+    this.downloadStartNanos =
         log.nextOffset() > log.startOffset() ? CompactionStatus.BEFORE_STARTUP : System.nanoTime();
   }
 
@@ -66,25 +70,25 @@ final class Backfill implements PartitionFeed {
    * replica's first offset.
    */
   boolean prepend() throws IOException {
-    return replica.compaction().prepend(log, fetchedSinceNanos);
+    return replica.compaction().prepend(log, downloadStartNanos);
   }
 
   boolean isComplete() {
     return complete;
   }
 
-  /** Returns whether the backfill stopped because its topic reached the {@code max-backfill} byte limit. */
-  boolean isCapped() {
-    return capped;
+  /**
+   * Returns whether the backfill stopped because its topic reached the {@code max-backfill} byte
+   * limit.
+   */
+  boolean isLimitReached() {
+    return limitReached;
   }
 
-  /**
-   * Returns whether a truncation or deletion has made the staged records
-   * unusable.
-   */
+  /** Returns whether a truncation or deletion has made the staged records unusable. */
   boolean isObsolete() {
     return rejected
-        || truncations != replica.truncations()
+        || initialTruncationCount != replica.truncations()
         || log.endOffset() != replica.log().firstOffset();
   }
 
@@ -92,7 +96,7 @@ final class Backfill implements PartitionFeed {
     return Optional.ofNullable(problem);
   }
 
-  long stagedOffsets() {
+  long stagedOffsetCount() {
     return log.nextOffset() - log.startOffset();
   }
 
@@ -113,7 +117,7 @@ final class Backfill implements PartitionFeed {
 
   @Override
   public boolean isFinished() {
-    return complete || rejected || capped;
+    return complete || rejected || limitReached;
   }
 
   @Override
@@ -127,7 +131,7 @@ final class Backfill implements PartitionFeed {
     if (isFinished()) {
       return;
     }
-    demand.countBackfill(topicId(), batches.remaining());
+    demand.addBackfilledBytes(topicId(), batches.remaining());
     try {
       log.append(
           replica.withStoredTimestamps(batches),
@@ -152,10 +156,10 @@ final class Backfill implements PartitionFeed {
     problem = null;
     if (log.isComplete()) {
       complete = true;
-      onEnd.run();
-    } else if (demand.isCapped(topicId())) {
-      capped = true;
-      onEnd.run();
+      onFinished.run();
+    } else if (demand.isBackfillLimitReached(topicId())) {
+      limitReached = true;
+      onFinished.run();
     }
   }
 

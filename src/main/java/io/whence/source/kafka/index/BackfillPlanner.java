@@ -25,21 +25,24 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the offset at which each replica's backfill must start. A backfill extends a replica to older offsets.
- * A partition is checked again when queries request an earlier time, its log is truncated or its
- * first offset moves. Thread safety: the indexer thread writes; any thread may read.
+ * Determines the offset at which each replica's backfill must start. A backfill extends a replica
+ * to older offsets. A partition is checked again when queries request an earlier time, its log is
+ * truncated or its first offset moves. Thread safety: the indexer thread writes; any thread may
+ * read.
  *
- * <p>The unreplicated prefix of a partition is the range of offsets that the leader has before the replica's first offset.
+ * <p>The unreplicated prefix of a partition is the range of offsets that the leader has before the
+ * replica's first offset.
  */
 public final class BackfillPlanner {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
   /**
-   * The initial and the maximum number of offsets that are backfilled from the end (the tail) of an idle partition, which has no record at or after the requested time.
+   * The initial and the maximum number of offsets that are backfilled from the end (the tail) of an
+   * idle partition, which has no record at or after the requested time.
    */
-  private static final long MIN_TAIL = 64;
+  private static final long MIN_TAIL_OFFSETS = 64;
 
-  private static final long MAX_TAIL = 1 << 14;
+  private static final long MAX_TAIL_OFFSETS = 1 << 14;
 
   private final IndexDemand demand;
   private final Leaders leaders;
@@ -48,23 +51,26 @@ public final class BackfillPlanner {
   private final Map<FollowedPartition, Retry> retries = new ConcurrentHashMap<>();
 
   /** The inputs of a partition's check. The partition is checked again when any of them changes. */
-  private record Goal(long requestedMs, int truncations, boolean capped) {}
+  private record BackfillInputs(long requestedMs, int truncationCount, boolean limitReached) {}
 
   private enum Result {
     /** A backfill is needed, and its start offset is known. */
     PLANNED,
     /** No further backfill is needed. */
     REACHED,
-    /** Older records are missing but cannot be added, for example because of retention or the backfill limit. */
+    /**
+     * Older records are missing but cannot be added, for example because of retention or the
+     * backfill limit.
+     */
     BLOCKED
   }
 
-  private record Check(Goal goal, Result result) {}
+  private record Check(BackfillInputs inputs, Result result) {}
 
   private record Retry(long atNanos, String problem) {}
 
   private record Lookup(
-      FollowedPartition partition, Goal goal, UnreplicatedPrefix head, long fromMs) {}
+      FollowedPartition partition, BackfillInputs inputs, UnreplicatedPrefix prefix, long fromMs) {}
 
   public BackfillPlanner(IndexDemand demand, Leaders leaders, Duration timeout) {
     this.demand = demand;
@@ -76,9 +82,10 @@ public final class BackfillPlanner {
     return demand;
   }
 
-  private Goal goal(FollowedPartition partition) {
+  private BackfillInputs currentInputs(FollowedPartition partition) {
     TopicId topic = partition.topicId();
-    return new Goal(demand.requestedMs(topic), partition.truncations(), demand.isCapped(topic));
+    return new BackfillInputs(
+        demand.requestedMs(topic), partition.truncations(), demand.isBackfillLimitReached(topic));
   }
 
   /** Returns whether the partition may still lack records that should be indexed. */
@@ -102,7 +109,7 @@ public final class BackfillPlanner {
 
   private @Nullable Result result(FollowedPartition partition) {
     Check check = checks.get(partition);
-    return check != null && check.goal().equals(goal(partition)) ? check.result() : null;
+    return check != null && check.inputs().equals(currentInputs(partition)) ? check.result() : null;
   }
 
   void replan(FollowedPartition partition) {
@@ -124,7 +131,8 @@ public final class BackfillPlanner {
   }
 
   /**
-   * Returns the offset at which each partition's backfill starts, or empty if the partition will not be backfilled. Partitions whose ListOffsets request failed are omitted.
+   * Returns the offset at which each partition's backfill starts, or empty if the partition will
+   * not be backfilled. Partitions whose ListOffsets request failed are omitted.
    */
   Map<FollowedPartition, OptionalLong> plan(List<FollowedPartition> duePartitions) {
     Map<FollowedPartition, OptionalLong> plan = new HashMap<>();
@@ -132,7 +140,7 @@ public final class BackfillPlanner {
 
     for (FollowedPartition partition : duePartitions) {
       retries.remove(partition);
-      Goal inputs = goal(partition);
+      BackfillInputs inputs = currentInputs(partition);
       long fromMs = demand.fromMs(partition.topicId());
       UnreplicatedPrefix prefix = partition.log().snapshot().unreplicatedPrefix();
       if (prefix == null || !mayLackRecords(prefix, fromMs)) {
@@ -160,7 +168,7 @@ public final class BackfillPlanner {
   }
 
   private OptionalLong planFromOffset(Lookup lookup, long foundOffset) {
-    if (foundOffset >= lookup.head().endOffset()) {
+    if (foundOffset >= lookup.prefix().endOffset()) {
       return storeTimestampBound(lookup);
     }
     FollowedPartition partition = lookup.partition();
@@ -170,31 +178,36 @@ public final class BackfillPlanner {
             .filter(age -> RetentionFloor.isReached(partition.log(), age))
             .isPresent();
     return expired
-        ? markFinished(partition, lookup.goal(), Result.BLOCKED)
+        ? markFinished(partition, lookup.inputs(), Result.BLOCKED)
         : markPlanned(lookup, foundOffset);
   }
 
   /**
    * Plans the backfill of partitions for which ListOffsets found no record at or after the
-   * requested time. An empty result does not prove an upper bound for the timestamps in the unreplicated prefix. The planner therefore backfills the last few records of such a partition. It then looks up their largest timestamp with ListOffsets, and extends the backfill to the offset that is returned.
+   * requested time. An empty result does not prove an upper bound for the timestamps in the
+   * unreplicated prefix. The planner therefore backfills the last few records of such a partition.
+   * It then looks up their largest timestamp with ListOffsets, and extends the backfill to the
+   * offset that is returned.
    */
   private void planTails(List<Lookup> idleLookups, Map<FollowedPartition, OptionalLong> plan) {
     List<Lookup> lookups = new ArrayList<>();
     for (Lookup lookup : idleLookups) {
       LogSnapshot log = lookup.partition().log().snapshot();
-      long firstOffset = lookup.head().endOffset();
+      long firstOffset = lookup.prefix().endOffset();
       long largestMs = log.largestTimestampMs(firstOffset);
       if (largestMs >= 0) {
         lookups.add(
             new Lookup(
                 lookup.partition(),
-                lookup.goal(),
-                lookup.head(),
+                lookup.inputs(),
+                lookup.prefix(),
                 Math.min(largestMs, lookup.fromMs())));
       } else {
         plan.put(
             lookup.partition(),
-            planTail(lookup, firstOffset - Math.max(MIN_TAIL, log.highWatermark() - firstOffset)));
+            planTail(
+                lookup,
+                firstOffset - Math.max(MIN_TAIL_OFFSETS, log.highWatermark() - firstOffset)));
       }
     }
     listOffsets(
@@ -204,16 +217,16 @@ public final class BackfillPlanner {
                 lookup.partition(),
                 found.isFound()
                     ? planTail(lookup, found.offset())
-                    : markFinished(lookup.partition(), lookup.goal(), Result.REACHED)));
+                    : markFinished(lookup.partition(), lookup.inputs(), Result.REACHED)));
   }
 
   private OptionalLong planTail(Lookup lookup, long offset) {
-    if (offset >= lookup.head().endOffset()) {
+    if (offset >= lookup.prefix().endOffset()) {
       return storeTimestampBound(lookup);
     }
-    return lookup.partition().log().snapshot().highWatermark() - offset <= MAX_TAIL
+    return lookup.partition().log().snapshot().highWatermark() - offset <= MAX_TAIL_OFFSETS
         ? markPlanned(lookup, offset)
-        : markFinished(lookup.partition(), lookup.goal(), Result.REACHED);
+        : markFinished(lookup.partition(), lookup.inputs(), Result.REACHED);
   }
 
   private void listOffsets(List<Lookup> lookups, BiConsumer<Lookup, LeaderOffset> onResponse) {
@@ -237,21 +250,25 @@ public final class BackfillPlanner {
   }
 
   private OptionalLong markPlanned(Lookup lookup, long offset) {
-    if (lookup.goal().capped()) {
-      return markFinished(lookup.partition(), lookup.goal(), Result.BLOCKED);
+    if (lookup.inputs().limitReached()) {
+      return markFinished(lookup.partition(), lookup.inputs(), Result.BLOCKED);
     }
-    checks.put(lookup.partition(), new Check(lookup.goal(), Result.PLANNED));
-    return OptionalLong.of(Math.max(offset, lookup.head().startOffset()));
+    checks.put(lookup.partition(), new Check(lookup.inputs(), Result.PLANNED));
+    return OptionalLong.of(Math.max(offset, lookup.prefix().startOffset()));
   }
 
   private OptionalLong storeTimestampBound(Lookup lookup) {
-    if (lookup.goal().truncations() == lookup.partition().truncations()) {
-      lookup.partition().log().setPrefixTimestampBound(lookup.head().endOffset(), lookup.fromMs());
+    if (lookup.inputs().truncationCount() == lookup.partition().truncations()) {
+      lookup
+          .partition()
+          .log()
+          .setPrefixTimestampBound(lookup.prefix().endOffset(), lookup.fromMs());
     }
-    return markFinished(lookup.partition(), lookup.goal(), Result.REACHED);
+    return markFinished(lookup.partition(), lookup.inputs(), Result.REACHED);
   }
 
-  private OptionalLong markFinished(FollowedPartition partition, Goal inputs, Result result) {
+  private OptionalLong markFinished(
+      FollowedPartition partition, BackfillInputs inputs, Result result) {
     checks.put(partition, new Check(inputs, result));
     partition.log().notifyWatchers();
     return OptionalLong.empty();

@@ -3,11 +3,13 @@ package io.whence.source.kafka.index;
 import io.whence.source.IndexProgress;
 
 /**
- * The range of older offsets to add to a partition's replica. The range is fetched in chunks, starting with the newest chunk. The {@code meter} estimates the remaining time from the number of offsets fetched so far.
+ * The range of older offsets to add to a partition's replica. The range is fetched in chunks,
+ * starting with the newest chunk. The {@code meter} estimates the remaining time from the number of
+ * offsets fetched so far.
  */
 record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
-  private static final long MIN_CHUNK = 1 << 12;
-  private static final long MAX_CHUNK = 1 << 22;
+  private static final long MIN_CHUNK_OFFSETS = 1 << 12;
+  private static final long MAX_CHUNK_OFFSETS = 1 << 22;
 
   BackfillRange(long startOffset, long endOffset) {
     this(startOffset, endOffset, new DownloadMeter(0, System.nanoTime()));
@@ -18,17 +20,21 @@ record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
   }
 
   /**
-   * Restarts the rate measurement, so that it excludes the {@code stagedOffsetCount} offsets that an earlier run had already downloaded to the staging log.
+   * Restarts the rate measurement, so that it excludes the {@code stagedOffsetCount} offsets that
+   * an earlier run had already downloaded to the staging log.
    */
   BackfillRange resumed(long stagedOffsetCount) {
-    return new BackfillRange(startOffset, endOffset, new DownloadMeter(stagedOffsetCount, System.nanoTime()));
+    return new BackfillRange(
+        startOffset, endOffset, new DownloadMeter(stagedOffsetCount, System.nanoTime()));
   }
 
   /**
-   * Returns the number of offsets in the next chunk. Chunks get larger as the backfill proceeds, because every chunk has a fixed cost: it adds a log segment, and its last Fetch response includes records beyond the end of the chunk.
+   * Returns the number of offsets in the next chunk. Chunks get larger as the backfill proceeds,
+   * because every chunk has a fixed cost: it adds a log segment, and its last Fetch response
+   * includes records beyond the end of the chunk.
    */
-  long chunkOffsets(long firstOffset) {
-    return Math.max(MIN_CHUNK, Math.min(MAX_CHUNK, endOffset - firstOffset));
+  long nextChunkSize(long firstOffset) {
+    return Math.max(MIN_CHUNK_OFFSETS, Math.min(MAX_CHUNK_OFFSETS, endOffset - firstOffset));
   }
 
   IndexProgress progress(long firstOffset, long stagedOffsetCount) {

@@ -23,14 +23,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs backfills, which extend replicas to older offsets. Backfills use a dedicated fetcher, so that they never delay the replication of new records. A backfill proceeds in chunks of offsets. Each chunk is downloaded into a staging log and then prepended to its replica. Thread safety: only the indexer thread modifies the state; any thread may read the progress and the warnings.
+ * Runs backfills, which extend replicas to older offsets. Backfills use a dedicated fetcher, so
+ * that they never delay the replication of new records. A backfill proceeds in chunks of offsets.
+ * Each chunk is downloaded into a staging log and then prepended to its replica. Thread safety:
+ * only the indexer thread modifies the state; any thread may read the progress and the warnings.
  */
 public final class Backfills {
   /** Limits the number of open staging logs. */
   private static final int MAX_RUNNING = 256;
 
   private final BackfillPlanner planner;
-  private final Supplier<ReplicaFetcher> fetchers;
+  private final Supplier<ReplicaFetcher> fetcherFactory;
   private final ReplicaFetchers replicaFetchers;
   private final Bandwidth bandwidth;
   private final Map<FollowedPartition, Backfill> running = new ConcurrentHashMap<>();
@@ -49,7 +52,7 @@ public final class Backfills {
       ReplicaFetchers replicaFetchers,
       Bandwidth bandwidth) {
     this.planner = planner;
-    this.fetchers = fetcherFactory;
+    this.fetcherFactory = fetcherFactory;
     this.replicaFetchers = replicaFetchers;
     this.bandwidth = bandwidth;
   }
@@ -68,7 +71,7 @@ public final class Backfills {
                   || backfill.isObsolete()
                   || !partitions.contains(partition))) {
             finish(partition, backfill);
-          } else if (!closed.getAsBoolean() && backfill.isCapped()) {
+          } else if (!closed.getAsBoolean() && backfill.isLimitReached()) {
             suspend(partition);
           }
         });
@@ -111,7 +114,8 @@ public final class Backfills {
   }
 
   /**
-   * Selects the partitions to backfill. Partitions with a chunk in progress come first, followed by the partitions with the fewest backfilled offsets.
+   * Selects the partitions to backfill. Partitions with a chunk in progress come first, followed by
+   * the partitions with the fewest backfilled offsets.
    */
   private Set<FollowedPartition> select() {
     Map<FollowedPartition, Long> priorities = new HashMap<>();
@@ -144,10 +148,10 @@ public final class Backfills {
           BackfillLog.open(
               partition.log(),
               Math.max(range.startOffset(), prefix.startOffset()),
-              range.chunkOffsets(prefix.endOffset()));
+              range.nextChunkSize(prefix.endOffset()));
       Backfill backfill = new Backfill(partition, log, bandwidth, planner.demand(), onComplete);
       if (log.endOffset() == range.endOffset()) {
-        ranges.put(partition, range.resumed(backfill.stagedOffsets()));
+        ranges.put(partition, range.resumed(backfill.stagedOffsetCount()));
       }
       fetcher().follow(backfill);
       running.put(partition, backfill);
@@ -158,7 +162,8 @@ public final class Backfills {
   }
 
   /**
-   * Stops a partition's backfill and keeps its staged records, so that another partition can be backfilled.
+   * Stops a partition's backfill and keeps its staged records, so that another partition can be
+   * backfilled.
    */
   private void suspend(FollowedPartition partition) {
     Backfill backfill = running.remove(partition);
@@ -177,10 +182,12 @@ public final class Backfills {
     try {
       backfill.log().close();
       if (backfill.isComplete() && !backfill.isObsolete() && backfill.prepend()) {
-        // If the replica was empty, it now has a leader epoch, which its fetcher must send for divergence checks.
+        // If the replica was empty, it now has a leader epoch, which its fetcher must send for
+        // divergence checks.
         replicaFetchers.reposition(partition);
       } else {
-        // Start again with a small chunk, which is more likely to finish before Kafka's retention deletes its records.
+        // Start again with a small chunk, which is more likely to finish before Kafka's retention
+        // deletes its records.
         ranges.remove(partition);
         planner.retryLater(partition, "the leader's log changed");
       }
@@ -195,7 +202,7 @@ public final class Backfills {
 
   private ReplicaFetcher fetcher() {
     if (fetcher == null) {
-      fetcher = fetchers.get();
+      fetcher = fetcherFactory.get();
     }
     return fetcher;
   }
@@ -214,7 +221,7 @@ public final class Backfills {
     if (range != null) {
       return backfill == null
           ? range.progress(partition.log().firstOffset(), 0)
-          : range.progress(backfill.log().endOffset(), backfill.stagedOffsets());
+          : range.progress(backfill.log().endOffset(), backfill.stagedOffsetCount());
     }
     return IndexProgress.of(
         planner.isPending(partition)

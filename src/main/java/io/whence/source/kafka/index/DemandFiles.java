@@ -4,7 +4,7 @@ import io.whence.log.file.AtomicFile;
 import io.whence.log.file.CheckpointLines;
 import io.whence.log.file.CorruptFileException;
 import io.whence.model.TopicId;
-import io.whence.source.kafka.index.TopicDemand.Stored;
+import io.whence.source.kafka.index.TopicDemand.StoredDemand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,9 @@ import java.util.Optional;
  * Stores the state of on-demand indexing as {@link CheckpointLines}. An unreadable file is treated
  * as empty, which costs at most a repeated download. Callers must not write concurrently.
  *
- * <p>An index is pinned if an operator started it. A topic is primed if the brokers served a lookup for it and the queried time was recorded as the start time of a future index. The files and their fields are:
+ * <p>An index is pinned if an operator started it. A topic is primed if the brokers served a lookup
+ * for it and the queried time was recorded as the start time of a future index. The files and their
+ * fields are:
  *
  * <pre>
  * TOPIC_ID/index-from    fromMs
@@ -36,7 +38,7 @@ record DemandFiles(Path directory) {
    * Reads the stored start time and usage of a topic's index. If no last-use time is stored, {@code
    * nowMs} is used instead.
    */
-  Optional<Stored> read(TopicId topic, long nowMs) {
+  Optional<StoredDemand> read(TopicId topic, long nowMs) {
     if (!Files.exists(directory.resolve(topic.toString()).resolve(FROM))) {
       return Optional.empty();
     }
@@ -49,7 +51,7 @@ record DemandFiles(Path directory) {
       if (!usage.isEmpty()) {
         CheckpointLines.Line line = usage.get(0);
         return Optional.of(
-            new Stored(
+            new StoredDemand(
                 fromMs,
                 line.number(0, 1) == 1,
                 line.number(1, Long.MAX_VALUE),
@@ -58,14 +60,14 @@ record DemandFiles(Path directory) {
     } catch (IOException | CorruptFileException e) {
       // The indexer rewrites both files.
     }
-    return Optional.of(new Stored(fromMs, false, nowMs, 0));
+    return Optional.of(new StoredDemand(fromMs, false, nowMs, 0));
   }
 
   boolean exists(TopicId topic) {
     return Files.isDirectory(directory.resolve(topic.toString()));
   }
 
-  void write(TopicId topic, Stored stored) throws IOException {
+  void write(TopicId topic, StoredDemand stored) throws IOException {
     if (!exists(topic)) {
       Files.createDirectories(directory.resolve(topic.toString()));
       AtomicFile.forceDirectory(directory);
@@ -73,7 +75,10 @@ record DemandFiles(Path directory) {
     CheckpointLines.write(
         file(topic, USAGE),
         List.of(
-            (stored.pinned() ? "1 " : "0 ") + stored.usedMs() + " " + stored.backfilledBytes()));
+            (stored.pinned() ? "1 " : "0 ")
+                + stored.lastUsedMs()
+                + " "
+                + stored.backfilledBytes()));
     CheckpointLines.write(file(topic, FROM), List.of(Long.toString(stored.fromMs())));
   }
 

@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
 final class FairSlots {
   private FairSlots() {}
 
-  /** Selects up to {@code slots} partitions, in rounds that take one partition from each topic. Within a round, the order of the list is kept. */
+  /**
+   * Selects up to {@code slots} partitions, in rounds that take one partition from each topic.
+   * Within a round, the order of the list is kept.
+   */
   static <P> Set<P> select(List<P> partitions, Function<P, ?> topicOf, int slots) {
     Map<Object, Integer> counts = new HashMap<>();
     Map<Integer, List<P>> rounds = new TreeMap<>();

@@ -1,7 +1,7 @@
 package io.whence.source.kafka.index;
 
 import io.whence.model.TopicId;
-import io.whence.source.kafka.index.TopicDemand.Stored;
+import io.whence.source.kafka.index.TopicDemand.StoredDemand;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.StartPoint;
 import java.nio.file.Path;
@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which topics should be indexed and from which time, according to the settings and past queries.
- * Thread-safe; only {@link #partitionCount} does I/O.
+ * Tracks which topics should be indexed and from which time, according to the settings and past
+ * queries. Thread-safe; only {@link #partitionCount} does I/O.
  *
  * <p>A topic's demand is the time from which it should be indexed. An index is pinned if an
  * operator started it; a pinned index never expires.
@@ -41,10 +41,13 @@ public final class IndexDemand {
   private final InstantSource clock;
   private final Map<TopicId, TopicDemand> topics = new ConcurrentHashMap<>();
 
-  /** The topics whose index was dropped but whose files have not been deleted yet. Their demand must not be restored from those files. */
-  private final Map<TopicId, Dropped> dropped = new ConcurrentHashMap<>();
+  /**
+   * The topics whose index was dropped but whose files have not been deleted yet. Their demand must
+   * not be restored from those files.
+   */
+  private final Map<TopicId, DroppedIndex> dropped = new ConcurrentHashMap<>();
 
-  record Dropped(String name, long atNanos) {}
+  record DroppedIndex(String name, long atNanos) {}
 
   public IndexDemand(Path directory, StartPoint start, IndexLimits limits, InstantSource clock) {
     this.files = new DemandFiles(directory);
@@ -68,10 +71,13 @@ public final class IndexDemand {
     return demand != null && demand.fromMs.get() <= Math.max(0, fromMs);
   }
 
-  /** Creates or extends a topic's demand so that it covers a queried time, and updates the topic's time of last use. */
+  /**
+   * Creates or extends a topic's demand so that it covers a queried time, and updates the topic's
+   * time of last use.
+   */
   TopicDemand request(FollowedTopic topic, long fromMs) {
     TopicDemand demand = findOrAdd(topic);
-    demand.usedMs = clock.millis();
+    demand.lastUsedMs = clock.millis();
     if (demand.fromMs.get() > Math.max(0, fromMs)) {
       demand.fromMs.accumulateAndGet(Math.max(MARGIN_MS, fromMs) - MARGIN_MS, Math::min);
     }
@@ -89,7 +95,8 @@ public final class IndexDemand {
   private TopicDemand findOrAdd(FollowedTopic topic) {
     return topics.computeIfAbsent(
         topic.id(),
-        id -> new TopicDemand(topic.name(), id, new Stored(LOG_END, false, clock.millis(), 0)));
+        id ->
+            new TopicDemand(topic.name(), id, new StoredDemand(LOG_END, false, clock.millis(), 0)));
   }
 
   @Nullable TopicDemand find(TopicId topic) {
@@ -101,17 +108,17 @@ public final class IndexDemand {
   }
 
   void drop(String name, TopicId topic) {
-    dropped.put(topic, new Dropped(name, System.nanoTime()));
+    dropped.put(topic, new DroppedIndex(name, System.nanoTime()));
     topics.remove(topic);
   }
 
-  Map<TopicId, Dropped> dropped() {
+  Map<TopicId, DroppedIndex> dropped() {
     return dropped;
   }
 
   /**
-   * Returns the index start time of each given topic that has a demand. The result is sent to the other Whence nodes. A pinned
-   * topic has a second entry under {@link #pinKey}.
+   * Returns the index start time of each given topic that has a demand. The result is sent to the
+   * other Whence nodes. A pinned topic has a second entry under {@link #pinKey}.
    */
   public Map<TopicId, Long> export(Collection<FollowedTopic> followedTopics) {
     Map<TopicId, Long> exported = new HashMap<>();
@@ -146,8 +153,9 @@ public final class IndexDemand {
         if (exported.containsKey(pinKey(topic.id()))) {
           demand.pinned = true;
         }
-        // This node may be taking over partitions from another node, so it opens all replicas without rate limiting.
-        demand.admitted = ALL_PARTITIONS;
+        // This node may be taking over partitions from another node, so it opens all replicas
+        // without rate limiting.
+        demand.admittedPartitions = ALL_PARTITIONS;
       }
     }
   }
@@ -164,16 +172,16 @@ public final class IndexDemand {
       files.read(topic, clock.millis()).ifPresent(stored -> restore(name, topic, stored));
     }
     TopicDemand demand = topics.get(topic);
-    return demand == null ? 0 : demand.admitted;
+    return demand == null ? 0 : demand.admittedPartitions;
   }
 
-  private void restore(String name, TopicId topic, Stored stored) {
-    if (stored.usedMs() == 0) {
-      dropped.putIfAbsent(topic, new Dropped(name, System.nanoTime()));
+  private void restore(String name, TopicId topic, StoredDemand stored) {
+    if (stored.lastUsedMs() == 0) {
+      dropped.putIfAbsent(topic, new DroppedIndex(name, System.nanoTime()));
       return;
     }
     TopicDemand demand = new TopicDemand(name, topic, stored);
-    demand.admitted = isIdle(demand) ? 0 : ALL_PARTITIONS;
+    demand.admittedPartitions = isIdle(demand) ? 0 : ALL_PARTITIONS;
     topics.putIfAbsent(topic, demand);
   }
 
@@ -182,7 +190,8 @@ public final class IndexDemand {
     Duration idle = limits.onDemand().idle();
     return demand.pinned || idle.isZero()
         ? OptionalLong.empty()
-        : OptionalLong.of((demand.queried ? clock.millis() : demand.usedMs) + idle.toMillis());
+        : OptionalLong.of(
+            (demand.queriedSinceUpdate ? clock.millis() : demand.lastUsedMs) + idle.toMillis());
   }
 
   boolean isIdle(TopicDemand demand) {
@@ -190,7 +199,7 @@ public final class IndexDemand {
   }
 
   /** Counts backfilled bytes towards a topic's limit. */
-  void countBackfill(TopicId topic, long bytes) {
+  void addBackfilledBytes(TopicId topic, long bytes) {
     TopicDemand demand = topics.get(topic);
     if (demand != null) {
       demand.backfilledBytes.addAndGet(bytes);
@@ -198,7 +207,7 @@ public final class IndexDemand {
   }
 
   /** Returns whether an unpinned topic has reached the {@code max-backfill} limit. */
-  boolean isCapped(TopicId topic) {
+  boolean isBackfillLimitReached(TopicId topic) {
     TopicDemand demand = topics.get(topic);
     return demand != null
         && !demand.pinned
@@ -221,8 +230,11 @@ public final class IndexDemand {
     return Math.max(cutoffMs(), start instanceof StartPoint.Earliest ? 0 : requestedMs(topic));
   }
 
-  /** Returns whether an on-demand index can be extended back to {@code fromMs}, which must be within the retention period. */
-  public boolean extendsTo(long fromMs) {
+  /**
+   * Returns whether an on-demand index can be extended back to {@code fromMs}, which must be within
+   * the retention period.
+   */
+  public boolean canExtendTo(long fromMs) {
     return isOnDemand() && Math.max(0, fromMs) >= cutoffMs();
   }
 

@@ -48,7 +48,7 @@ public final class Indexer {
   private final BackgroundTask task;
   private final OnDemandTopics onDemand;
   private final OnDemandWatches watches = new OnDemandWatches();
-  private final Map<FollowedPartition, DownloadMeter> catchUps = new ConcurrentHashMap<>();
+  private final Map<FollowedPartition, DownloadMeter> catchUpMeters = new ConcurrentHashMap<>();
 
   /** The retention cutoff last applied to each partition. */
   private final Map<FollowedPartition, Long> cutoffs = new HashMap<>();
@@ -66,8 +66,11 @@ public final class Indexer {
     /** Returns whether a partition is assigned to this Whence node. */
     boolean owns(TopicId topic, int partition);
 
-    /** Opens the replicas that the {@link IndexDemand} requires for a topic, and releases those that it no longer requires. */
-    void index(String name, BooleanSupplier closed) throws IOException;
+    /**
+     * Opens the replicas that the {@link IndexDemand} requires for a topic, and releases those that
+     * it no longer requires.
+     */
+    void updateReplicas(String name, BooleanSupplier closed) throws IOException;
 
     /** Closes the released replicas of a topic and deletes its directory. */
     void deleteIndex(String name, TopicId topic) throws IOException;
@@ -107,12 +110,15 @@ public final class Indexer {
     return onDemand;
   }
 
-  /** Registers a watch, which notifies the listener when the partition has a record at or after the target time. Also requests that the topic be indexed from the watch's target time. */
+  /**
+   * Registers a watch, which notifies the listener when the partition has a record at or after the
+   * target time. Also requests that the topic be indexed from the watch's target time.
+   */
   public LogWatch watch(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
     topic.identify(partition);
     onDemand.queries().request(topic, targetMs);
-    boolean willHaveReplica = topics.owns(topic.id(), partition) && demand.extendsTo(targetMs);
-    return demand.isOnDemand() && (topic.hosts(partition) || willHaveReplica)
+    boolean willHaveReplica = topics.owns(topic.id(), partition) && demand.canExtendTo(targetMs);
+    return demand.isOnDemand() && (topic.hasReplica(partition) || willHaveReplica)
         ? watches.add(topic, partition, targetMs, listener)
         : topic.partition(partition).log().watch(targetMs, listener);
   }
@@ -135,7 +141,7 @@ public final class Indexer {
       watches.update(topics, demand, onDemand.queries());
     }
     Set<FollowedPartition> partitions = new LinkedHashSet<>(topics.partitions());
-    catchUps
+    catchUpMeters
         .keySet()
         .removeIf(partition -> partition.isCaughtUp() || !partitions.contains(partition));
     cutoffs.keySet().retainAll(partitions);
@@ -143,7 +149,7 @@ public final class Indexer {
       if (partition.isCaughtUp()) {
         demand.retention().ifPresent(age -> expire(partition, age));
       } else if (partition.bounds().isPresent()) {
-        catchUps.putIfAbsent(
+        catchUpMeters.putIfAbsent(
             partition,
             new DownloadMeter(partition.log().snapshot().highWatermark(), System.nanoTime()));
       }
@@ -171,11 +177,11 @@ public final class Indexer {
   }
 
   @FunctionalInterface
-  interface Step {
+  interface IndexerAction {
     void run() throws IOException;
   }
 
-  private void runAndReportFailure(Step action) {
+  private void runAndReportFailure(IndexerAction action) {
     try {
       action.run();
     } catch (IOException e) {
@@ -189,7 +195,7 @@ public final class Indexer {
 
   /** Returns the state of a partition's index without blocking. */
   public IndexProgress progress(FollowedTopic topic, int partitionNumber) {
-    return topic.hosts(partitionNumber)
+    return topic.hasReplica(partitionNumber)
         ? progress(topic.partition(partitionNumber))
         : IndexProgress.of(IndexProgress.State.NOT_INDEXED);
   }
@@ -203,7 +209,7 @@ public final class Indexer {
     }
     LogSnapshot log = partition.log().snapshot();
     long end = partition.bounds().map(FetchedBounds::highWatermark).orElse(0L);
-    return catchUps
+    return catchUpMeters
         .getOrDefault(partition, new DownloadMeter(log.highWatermark(), System.nanoTime()))
         .progress(IndexProgress.State.CATCHING_UP, log.firstOffset(), log.highWatermark(), end);
   }
@@ -233,14 +239,16 @@ public final class Indexer {
   }
 
   /** See {@link io.whence.source.LogSource#isBackfillBlocked}. */
-  public boolean isBlocked(FollowedPartition partition) {
+  public boolean isBackfillBlocked(FollowedPartition partition) {
     return partition.isUnsupported() || backfills.planner().isBlocked(partition);
   }
 
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(backfills.warnings());
     topics.partitions().stream()
-        .filter(replica -> demand.isCapped(replica.topicId()) && isBlocked(replica))
+        .filter(
+            replica ->
+                demand.isBackfillLimitReached(replica.topicId()) && isBackfillBlocked(replica))
         .map(replica -> replica.partition().topic())
         .distinct()
         .forEach(
@@ -257,7 +265,10 @@ public final class Indexer {
     task.stop();
   }
 
-  /** Waits briefly for the indexer thread to end after {@link #stop}. Returns whether it has ended, in which case it no longer accesses any files. */
+  /**
+   * Waits briefly for the indexer thread to end after {@link #stop}. Returns whether it has ended,
+   * in which case it no longer accesses any files.
+   */
   public boolean awaitStop() {
     return task.awaitStop();
   }

@@ -10,15 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the lookups that the brokers served, by topic. A topic is indexed once its count within
- * {@link #PERIOD} reaches the threshold. Each lookup also <i>primes</i> its topic, which means that the earliest queried time is recorded. If a {@code local_only} lookup (one that must not query the brokers) arrives later, the topic is indexed from that time.
- * Thread-safe.
+ * {@link #PERIOD} reaches the threshold. Each lookup also <i>primes</i> its topic, which means that
+ * the earliest queried time is recorded. If a {@code local_only} lookup (one that must not query
+ * the brokers) arrives later, the topic is indexed from that time. Thread-safe.
  */
 final class LookupHistory {
   static final Duration PERIOD = Duration.ofHours(1);
 
   private final int threshold;
   private final Map<TopicId, LookupCount> counts = new ConcurrentHashMap<>();
-  private final Map<TopicId, Long> primed = new ConcurrentHashMap<>();
+  private final Map<TopicId, Long> primedTimes = new ConcurrentHashMap<>();
 
   /** The number of lookups since {@code startMs}, and the earliest time that they queried. */
   private record LookupCount(long startMs, int count, long fromMs) {
@@ -33,7 +34,10 @@ final class LookupHistory {
     this.threshold = threshold;
   }
 
-  /** Counts a lookup. If the count reaches the threshold, resets it and returns the earliest queried time. Otherwise returns empty. */
+  /**
+   * Counts a lookup. If the count reaches the threshold, resets it and returns the earliest queried
+   * time. Otherwise returns empty.
+   */
   OptionalLong count(TopicId topic, long fromMs, long nowMs) {
     LookupCount lookups = counts.merge(topic, new LookupCount(nowMs, 1, fromMs), LookupCount::plus);
     if (lookups.count() < threshold) {
@@ -45,26 +49,26 @@ final class LookupHistory {
 
   /** Records a queried time, and returns whether it is the earliest recorded for the topic. */
   boolean prime(TopicId topic, long fromMs) {
-    Long previousMs = primed.get(topic);
-    primed.merge(topic, Math.max(0, fromMs), Math::min);
+    Long previousMs = primedTimes.get(topic);
+    primedTimes.merge(topic, Math.max(0, fromMs), Math::min);
     return previousMs == null || Math.max(0, fromMs) < previousMs;
   }
 
   @Nullable Long primedMs(TopicId topic) {
-    return primed.get(topic);
+    return primedTimes.get(topic);
   }
 
-  Map<TopicId, Long> primed() {
-    return Map.copyOf(primed);
+  Map<TopicId, Long> primedTimes() {
+    return Map.copyOf(primedTimes);
   }
 
   void forget(TopicId topic) {
     counts.remove(topic);
-    primed.remove(topic);
+    primedTimes.remove(topic);
   }
 
   void retain(Set<TopicId> topics) {
     counts.keySet().retainAll(topics);
-    primed.keySet().retainAll(topics);
+    primedTimes.keySet().retainAll(topics);
   }
 }

@@ -3,7 +3,7 @@ package io.whence.source.kafka.index;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.model.TopicId;
 import io.whence.source.OnDemandIndex;
-import io.whence.source.kafka.index.TopicDemand.Stored;
+import io.whence.source.kafka.index.TopicDemand.StoredDemand;
 import io.whence.source.kafka.replica.FollowedTopic;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,13 +24,16 @@ import org.jboss.logging.Logger;
  * limited rate, stores each index's start time and usage, and drops indexes when they are idle or
  * an operator requests it. Thread-safe; methods that change an index block on file I/O.
  *
- * <p>An index is pinned if an operator started it. A topic is primed if an earlier queried time has been recorded for it. If a {@code local_only} lookup (one that must not query the brokers) arrives for a primed topic, the topic is indexed from the recorded time.
+ * <p>An index is pinned if an operator started it. A topic is primed if an earlier queried time has
+ * been recorded for it. If a {@code local_only} lookup (one that must not query the brokers)
+ * arrives for a primed topic, the topic is indexed from the recorded time.
  */
 public final class OnDemandTopics {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
 
   /**
-   * How often a topic's time of last use and its backfilled byte count are saved. A crash loses at most the updates of one interval.
+   * How often a topic's time of last use and its backfilled byte count are saved. A crash loses at
+   * most the updates of one interval.
    */
   private static final long SAVE_INTERVAL_MS = 300_000;
 
@@ -43,10 +46,10 @@ public final class OnDemandTopics {
   private final QueryTracker queries;
   private final Duration drainTime;
   private final Runnable onChange;
-  private final StartPacer pacer = new StartPacer(System.nanoTime());
+  private final StartPacer rateLimiter = new StartPacer(System.nanoTime());
 
   @GuardedBy("this")
-  private final Map<TopicId, Stored> saved = new HashMap<>();
+  private final Map<TopicId, StoredDemand> savedStates = new HashMap<>();
 
   @GuardedBy("this")
   private Map<TopicId, Long> savedPrimedTimes = Map.of();
@@ -58,7 +61,10 @@ public final class OnDemandTopics {
   @GuardedBy("this")
   private Map<String, Long> savedPins = Map.of();
 
-  /** Creates the manager. The files of a dropped index are kept for {@code drainTime}, so that running requests can finish reading them. */
+  /**
+   * Creates the manager. The files of a dropped index are kept for {@code drainTime}, so that
+   * running requests can finish reading them.
+   */
   OnDemandTopics(
       String source,
       IndexDemand demand,
@@ -118,26 +124,28 @@ public final class OnDemandTopics {
 
   private synchronized void release(String name, TopicId id) throws IOException {
     demand.drop(name, id);
-    saved.remove(id);
+    savedStates.remove(id);
     // This only releases replicas, so a shutdown need not abort it.
-    topics.index(name, () -> false);
+    topics.updateReplicas(name, () -> false);
     if (demand.files().exists(id)) {
-      demand.files().write(id, Stored.DROPPED);
+      demand.files().write(id, StoredDemand.DROPPED);
     }
   }
 
   /**
-   * Opens requested indexes, drops idle indexes and saves their state. The indexer thread calls this method periodically. Returns whether any replicas were opened.
+   * Opens requested indexes, drops idle indexes and saves their state. The indexer thread calls
+   * this method periodically. Returns whether any replicas were opened.
    *
    * @param runner runs an action and reports any exception that it throws
    */
-  boolean update(Consumer<Indexer.Step> runner, BooleanSupplier closed) {
+  boolean update(Consumer<Indexer.IndexerAction> runner, BooleanSupplier closed) {
     queries.update();
     runner.accept(this::pinRecreatedTopics);
     demand.all().forEach(topic -> runner.accept(() -> expireIfIdle(topic)));
     boolean opened = false;
-    // Open the most recently requested topics first, so that a new request does not have to wait behind an earlier request for thousands of partitions.
-    for (TopicDemand topic : newestFirst()) {
+    // Open the most recently requested topics first, so that a new request does not have to wait
+    // behind an earlier request for thousands of partitions.
+    for (TopicDemand topic : pendingTopicsNewestFirst()) {
       if (admit(topic)) {
         opened = true;
         runner.accept(() -> open(topic, closed));
@@ -149,7 +157,10 @@ public final class OnDemandTopics {
     return opened;
   }
 
-  /** Starts and pins the index of each pinned topic that was deleted and recreated under the same name. */
+  /**
+   * Starts and pins the index of each pinned topic that was deleted and recreated under the same
+   * name.
+   */
   private synchronized void pinRecreatedTopics() throws IOException {
     savedPins.forEach(
         (name, fromMs) ->
@@ -160,7 +171,10 @@ public final class OnDemandTopics {
     savePins(currentPins());
   }
 
-  /** Returns the start times of the pinned indexes by topic name. For topics that exist, the current values replace the saved values. */
+  /**
+   * Returns the start times of the pinned indexes by topic name. For topics that exist, the current
+   * values replace the saved values.
+   */
   private synchronized Map<String, Long> currentPins() {
     Map<String, Long> pins = new HashMap<>(savedPins);
     for (TopicDemand topic : demand.all()) {
@@ -178,10 +192,10 @@ public final class OnDemandTopics {
     }
   }
 
-  private List<TopicDemand> newestFirst() {
+  private List<TopicDemand> pendingTopicsNewestFirst() {
     long nowNanos = System.nanoTime();
     return demand.all().stream()
-        .filter(topic -> topic.admitted != IndexDemand.ALL_PARTITIONS)
+        .filter(topic -> topic.admittedPartitions != IndexDemand.ALL_PARTITIONS)
         .sorted(Comparator.comparingLong(topic -> nowNanos - topic.createdNanos))
         .toList();
   }
@@ -190,19 +204,23 @@ public final class OnDemandTopics {
     return topics.find(topic.name).filter(found -> found.id().equals(topic.id));
   }
 
-  /** Allows as many more of a topic's replicas to be opened as the rate limit permits. Returns whether any were allowed. */
+  /**
+   * Allows as many more of a topic's replicas to be opened as the rate limit permits. Returns
+   * whether any were allowed.
+   */
   private boolean admit(TopicDemand topic) {
-    int requested = find(topic).map(FollowedTopic::count).orElse(0) - topic.admitted;
-    int granted = requested > 0 ? pacer.take(requested, System.nanoTime()) : 0;
+    int requested = find(topic).map(FollowedTopic::count).orElse(0) - topic.admittedPartitions;
+    int granted = requested > 0 ? rateLimiter.acquire(requested, System.nanoTime()) : 0;
     if (granted > 0) {
-      topic.admitted = granted == requested ? IndexDemand.ALL_PARTITIONS : topic.admitted + granted;
+      topic.admittedPartitions =
+          granted == requested ? IndexDemand.ALL_PARTITIONS : topic.admittedPartitions + granted;
     }
     return granted > 0;
   }
 
   private void open(TopicDemand topic, BooleanSupplier closed) throws IOException {
-    topics.index(topic.name, closed);
-    if (topic.admitted == IndexDemand.ALL_PARTITIONS) {
+    topics.updateReplicas(topic.name, closed);
+    if (topic.admittedPartitions == IndexDemand.ALL_PARTITIONS) {
       LOG.infof("indexing on demand: source=%s topic=%s", source, topic.name);
     }
   }
@@ -218,16 +236,18 @@ public final class OnDemandTopics {
   }
 
   private synchronized void saveIfOutdated(TopicDemand topic) throws IOException {
-    Stored lastSaved = saved.get(topic.id);
-    Stored current = topic.stored();
+    StoredDemand lastSaved = savedStates.get(topic.id);
+    StoredDemand current = topic.toStored();
     long intervalMs = Math.min(SAVE_INTERVAL_MS, demand.limits().idle().toMillis() / 4);
     boolean outdated =
         lastSaved == null
             || lastSaved.fromMs() != current.fromMs()
             || lastSaved.pinned() != current.pinned()
-            || current.usedMs() - lastSaved.usedMs() > (intervalMs == 0 ? SAVE_INTERVAL_MS : intervalMs)
+            || current.lastUsedMs() - lastSaved.lastUsedMs()
+                > (intervalMs == 0 ? SAVE_INTERVAL_MS : intervalMs)
             || current.backfilledBytes() - lastSaved.backfilledBytes() >= SAVE_INTERVAL_BYTES
-            || (current.backfilledBytes() > lastSaved.backfilledBytes() && demand.isCapped(topic.id));
+            || (current.backfilledBytes() > lastSaved.backfilledBytes()
+                && demand.isBackfillLimitReached(topic.id));
     if (outdated
         && topic.equals(demand.find(topic.id))
         && find(topic).filter(FollowedTopic::isIndexed).isPresent()) {
@@ -236,23 +256,23 @@ public final class OnDemandTopics {
   }
 
   private synchronized void save(TopicDemand topic) throws IOException {
-    Stored current = topic.stored();
+    StoredDemand current = topic.toStored();
     demand.files().write(topic.id, current);
-    saved.put(topic.id, current);
+    savedStates.put(topic.id, current);
   }
 
   private synchronized void savePrimedTimes() throws IOException {
-    if (!history.primed().equals(savedPrimedTimes)) {
+    if (!history.primedTimes().equals(savedPrimedTimes)) {
       Collection<FollowedTopic> allTopics = topics.all().values();
       history.retain(allTopics.stream().map(FollowedTopic::id).collect(Collectors.toSet()));
-      Map<TopicId, Long> primed = history.primed();
+      Map<TopicId, Long> primed = history.primedTimes();
       demand.files().writePrimed(primed);
       savedPrimedTimes = primed;
     }
   }
 
   private synchronized void deleteIfDrained(TopicId id) throws IOException {
-    IndexDemand.Dropped dropped = demand.dropped().get(id);
+    IndexDemand.DroppedIndex dropped = demand.dropped().get(id);
     if (dropped != null && System.nanoTime() - dropped.atNanos() >= drainTime.toNanos()) {
       if (demand.find(id) == null) {
         topics.deleteIndex(dropped.name(), id);

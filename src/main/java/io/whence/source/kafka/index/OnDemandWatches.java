@@ -20,7 +20,7 @@ final class OnDemandWatches {
   private static final LogWatch DETACHED = () -> {};
   private static final LogWatch CLOSED = () -> {};
 
-  private final Set<Watch> open = ConcurrentHashMap.newKeySet();
+  private final Set<Watch> openWatches = ConcurrentHashMap.newKeySet();
 
   private static final class Watch {
     private final KafkaPartition id;
@@ -36,11 +36,12 @@ final class OnDemandWatches {
     }
 
     /**
-     * Registers the watch with the partition's current replica, and returns whether it differs from the replica that the watch was registered with before.
+     * Registers the watch with the partition's current replica, and returns whether it differs from
+     * the replica that the watch was registered with before.
      */
     boolean attach(FollowedTopic topic) {
       int partitionNumber = id.partition().partition();
-      if (!topic.hosts(partitionNumber) || topic.partition(partitionNumber).equals(replica)) {
+      if (!topic.hasReplica(partitionNumber) || topic.partition(partitionNumber).equals(replica)) {
         return false;
       }
       replica = topic.partition(partitionNumber);
@@ -54,9 +55,9 @@ final class OnDemandWatches {
   LogWatch add(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
     Watch watch = new Watch(topic.identify(partition), targetMs, listener);
     watch.attach(topic);
-    open.add(watch);
+    openWatches.add(watch);
     return () -> {
-      open.remove(watch);
+      openWatches.remove(watch);
       watch.registration.getAndSet(CLOSED).close();
     };
   }
@@ -66,14 +67,16 @@ final class OnDemandWatches {
    * assigned to another node.
    */
   void update(Indexer.Topics topics, IndexDemand demand, QueryTracker queries) {
-    for (Watch watch : open) {
+    for (Watch watch : openWatches) {
       TopicPartition topicPartition = watch.id.partition();
       Optional<FollowedTopic> found =
-          topics.find(topicPartition.topic()).filter(topic -> topic.id().equals(watch.id.topicId()));
+          topics
+              .find(topicPartition.topic())
+              .filter(topic -> topic.id().equals(watch.id.topicId()));
       if (found.isEmpty()
-          || !(found.get().hosts(topicPartition.partition())
+          || !(found.get().hasReplica(topicPartition.partition())
               || topics.owns(watch.id.topicId(), topicPartition.partition()))) {
-        open.remove(watch);
+        openWatches.remove(watch);
         watch.listener.run();
         continue;
       }

@@ -11,8 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks the queries of a source that indexes topics on demand. It updates the {@link IndexDemand},
- * and queues notices that inform the other Whence nodes of those queries. A usage notice reports that a topic's index is in use. A prime notice reports the time queried by a lookup that the brokers served, so that an index can later start from that time. Thread-safe; no method
- * does I/O, and only the indexer calls {@link #update}.
+ * and queues notices that inform the other Whence nodes of those queries. A usage notice reports
+ * that a topic's index is in use. A prime notice reports the time queried by a lookup that the
+ * brokers served, so that an index can later start from that time. Thread-safe; no method does I/O,
+ * and only the indexer calls {@link #update}.
  */
 public final class QueryTracker {
   private static final int MAX_NOTICES = 100;
@@ -20,21 +22,22 @@ public final class QueryTracker {
 
   private final IndexDemand demand;
   private final LookupHistory history;
-  private final Runnable onDemandGrown;
+  private final Runnable onDemandExtended;
 
-  // The unsent notices, by topic name. Each map has at most one notice per topic, so the maps stay bounded even on a standalone server, which never sends notices.
+  // The unsent notices, by topic name. Each map has at most one notice per topic, so the maps stay
+  // bounded even on a standalone server, which never sends notices.
   private final Map<String, Notice> usageNotices = new ConcurrentHashMap<>();
   private final Map<String, Notice> primeNotices = new ConcurrentHashMap<>();
 
-  private final Map<TopicDemand, Announcement> lastAnnouncements = new HashMap<>();
+  private final Map<TopicDemand, LastUsageNotice> lastUsageNotices = new HashMap<>();
 
   /** When a topic's last usage notice was queued, and the queried time that it reported. */
-  private record Announcement(long atMs, long fromMs) {}
+  private record LastUsageNotice(long atMs, long fromMs) {}
 
   QueryTracker(IndexDemand demand, LookupHistory history, Runnable onDemandExtended) {
     this.demand = demand;
     this.history = history;
-    this.onDemandGrown = onDemandExtended;
+    this.onDemandExtended = onDemandExtended;
   }
 
   /** See {@link io.whence.source.LogSource#requestIndex}. */
@@ -43,7 +46,7 @@ public final class QueryTracker {
       boolean covered = demand.covers(topic.id(), fromMs);
       demand.request(topic, fromMs);
       if (!covered) {
-        onDemandGrown.run();
+        onDemandExtended.run();
       }
     }
   }
@@ -55,12 +58,15 @@ public final class QueryTracker {
       request(topic, primedMs);
     }
     TopicDemand topicDemand = demand.find(topic.id());
-    if (topicDemand != null && !topicDemand.queried) {
-      topicDemand.queried = true;
+    if (topicDemand != null && !topicDemand.queriedSinceUpdate) {
+      topicDemand.queriedSinceUpdate = true;
     }
   }
 
-  /** Counts a lookup that the index could not serve. See {@link io.whence.source.LogSource#countMiss}. */
+  /**
+   * Counts a lookup that the index could not serve. See {@link
+   * io.whence.source.LogSource#countMiss}.
+   */
   public boolean countMiss(FollowedTopic topic, long fromMs) {
     if (demand.covers(topic.id(), fromMs)) {
       return true; // The index is still loading, or another node did not receive the index request.
@@ -81,7 +87,7 @@ public final class QueryTracker {
     if (demand.dropped().containsKey(topic.id()) && demand.find(topic.id()) == null) {
       return; // The notice may have been sent before the index was dropped.
     }
-    if (notice.started()) {
+    if (notice.indexInUse()) {
       request(topic, notice.fromMs());
     } else {
       history.prime(topic.id(), notice.fromMs());
@@ -96,22 +102,22 @@ public final class QueryTracker {
     long nowMs = demand.nowMs();
     long idleMs = demand.limits().idle().toMillis();
     long intervalMs = Math.min(MAX_NOTICE_INTERVAL_MS, idleMs == 0 ? Long.MAX_VALUE : idleMs / 4);
-    lastAnnouncements.keySet().removeIf(topic -> !topic.equals(demand.find(topic.id)));
+    lastUsageNotices.keySet().removeIf(topic -> !topic.equals(demand.find(topic.id)));
     for (TopicDemand topic : demand.all()) {
-      if (topic.queried) {
-        topic.usedMs = nowMs;
-        topic.queried = false;
-        Announcement last = lastAnnouncements.get(topic);
+      if (topic.queriedSinceUpdate) {
+        topic.lastUsedMs = nowMs;
+        topic.queriedSinceUpdate = false;
+        LastUsageNotice last = lastUsageNotices.get(topic);
         long fromMs = IndexDemand.queriedMs(topic);
         if (last == null || fromMs < last.fromMs() || nowMs - last.atMs() >= intervalMs) {
-          lastAnnouncements.put(topic, new Announcement(nowMs, fromMs));
+          lastUsageNotices.put(topic, new LastUsageNotice(nowMs, fromMs));
           usageNotices.put(topic.name, new Notice(topic.name, fromMs, true));
         }
       }
     }
   }
 
-  /** See {@link io.whence.source.OnDemandIndex#takeNotices}. */
+  /** See {@link io.whence.source.OnDemandIndex#drainNotices}. */
   public List<Notice> takeNotices() {
     List<Notice> notices = new ArrayList<>();
     for (Map<String, Notice> pending : List.of(usageNotices, primeNotices)) {

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Stores a replica's retention floor, which is the offset below which Whence's own retention has deleted the replica's records. Without this offset, a single deleted record with a future timestamp would make the deleted range appear to be within the retention period, and the range would be downloaded again.
+ * Stores a replica's retention floor, which is the offset below which Whence's own retention has
+ * deleted the replica's records. Without this offset, a single deleted record with a future
+ * timestamp would make the deleted range appear to be within the retention period, and the range
+ * would be downloaded again.
  */
 final class RetentionFloor {
   private RetentionFloor() {}
@@ -18,7 +21,10 @@ final class RetentionFloor {
     CheckpointLines.write(file(log), List.of(log.firstOffset() + " " + retention.toMillis()));
   }
 
-  /** Returns whether the log starts at the stored floor, and that floor was saved with a retention period at least as long as {@code retention}. */
+  /**
+   * Returns whether the log starts at the stored floor, and that floor was saved with a retention
+   * period at least as long as {@code retention}.
+   */
   static boolean isReached(FollowedLog log, Duration retention) {
     try {
       return CheckpointLines.read(file(log), 2).stream()

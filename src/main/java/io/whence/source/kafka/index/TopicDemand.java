@@ -15,32 +15,32 @@ final class TopicDemand {
   volatile boolean pinned;
 
   /** The time of the last query on any node. */
-  volatile long usedMs;
+  volatile long lastUsedMs;
 
   /**
-   * Whether a query has arrived since {@link #usedMs} was updated. With this flag, queries need not
-   * read the clock.
+   * Whether a query has arrived since {@link #lastUsedMs} was updated. With this flag, queries need
+   * not read the clock.
    */
-  volatile boolean queried;
+  volatile boolean queriedSinceUpdate;
 
   /** The number of partitions, counted from partition 0, whose replicas may be opened. */
-  volatile int admitted;
+  volatile int admittedPartitions;
 
   /** The fields that are stored on disk. A {@code lastUsedMs} of 0 marks a dropped index. */
-  record Stored(long fromMs, boolean pinned, long usedMs, long backfilledBytes) {
-    static final Stored DROPPED = new Stored(IndexDemand.LOG_END, false, 0, 0);
+  record StoredDemand(long fromMs, boolean pinned, long lastUsedMs, long backfilledBytes) {
+    static final StoredDemand DROPPED = new StoredDemand(IndexDemand.LOG_END, false, 0, 0);
   }
 
-  TopicDemand(String name, TopicId id, Stored stored) {
+  TopicDemand(String name, TopicId id, StoredDemand stored) {
     this.name = name;
     this.id = id;
     this.fromMs = new AtomicLong(stored.fromMs());
     this.backfilledBytes = new AtomicLong(stored.backfilledBytes());
     this.pinned = stored.pinned();
-    this.usedMs = stored.usedMs();
+    this.lastUsedMs = stored.lastUsedMs();
   }
 
-  Stored stored() {
-    return new Stored(fromMs.get(), pinned, usedMs, backfilledBytes.get());
+  StoredDemand toStored() {
+    return new StoredDemand(fromMs.get(), pinned, lastUsedMs, backfilledBytes.get());
   }
 }

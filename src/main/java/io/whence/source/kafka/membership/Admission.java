@@ -13,7 +13,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides which of the joining nodes (candidates) are admitted to the Whence cluster, and builds the list of admitted nodes (the roster). It runs on the leader of the consumer group that tracks the cluster's membership. Two nodes conflict if they have the same ID or address, or different settings. The more senior node is then admitted: a current member is senior to a new node, and otherwise the node that started earlier is senior. Not thread-safe.
+ * Decides which of the joining nodes (candidates) are admitted to the Whence cluster, and builds
+ * the list of admitted nodes (the roster). It runs on the leader of the consumer group that tracks
+ * the cluster's membership. Two nodes conflict if they have the same ID or address, or different
+ * settings. The more senior node is then admitted: a current member is senior to a new node, and
+ * otherwise the node that started earlier is senior. Not thread-safe.
  */
 final class Admission {
   private static final Comparator<Candidate> SENIORITY =
@@ -21,7 +25,7 @@ final class Admission {
           .thenComparingLong(Candidate::startedMs)
           .thenComparing(candidate -> candidate.node().member().tokenHash());
 
-  private final Map<String, Node> admitted = new TreeMap<>();
+  private final Map<String, Node> admittedNodes = new TreeMap<>();
   private final Map<Member, String> rejections = new HashMap<>();
 
   /** For each topic that is indexed on demand, the earliest start time on any admitted node. */
@@ -31,27 +35,31 @@ final class Admission {
     List<Candidate> ordered = candidates.stream().sorted(SENIORITY).toList();
     for (Candidate candidate : ordered) {
       Member member = candidate.node().member();
-      Optional<String> rejection = duplicate(member).or(() -> conflict(candidate, ordered.get(0)));
+      Optional<String> rejection =
+          duplicateNodeError(member).or(() -> settingsConflictError(candidate, ordered.get(0)));
       if (rejection.isPresent()) {
         rejections.put(member, rejection.get());
       } else {
-        admitted.put(member.id(), candidate.node());
+        admittedNodes.put(member.id(), candidate.node());
         candidate.demand().forEach((topic, fromMs) -> demand.merge(topic, fromMs, Math::min));
       }
     }
   }
 
   Roster roster() {
-    return new Roster("", List.copyOf(admitted.values()), Roster.limit(demand, admitted.size()));
+    return new Roster(
+        "",
+        List.copyOf(admittedNodes.values()),
+        Roster.truncateDemand(demand, admittedNodes.size()));
   }
 
   Optional<String> rejection(Candidate candidate) {
     return Optional.ofNullable(rejections.get(candidate.node().member()));
   }
 
-  private Optional<String> duplicate(Member member) {
+  private Optional<String> duplicateNodeError(Member member) {
     List<Member> others =
-        admitted.values().stream()
+        admittedNodes.values().stream()
             .map(Node::member)
             .filter(
                 other -> !other.equals(member)) // One process can appear twice after reconnecting.
@@ -76,7 +84,7 @@ final class Admission {
    * Describes the settings in which the candidate differs from the most senior node. A setting that
    * only one of them reports is ignored, because they may run different releases.
    */
-  private static Optional<String> conflict(Candidate candidate, Candidate senior) {
+  private static Optional<String> settingsConflictError(Candidate candidate, Candidate senior) {
     List<String> differences = new ArrayList<>();
     candidate
         .settings()

@@ -10,7 +10,8 @@ import java.util.Map;
  *
  * @param admitted whether the previous rebalance admitted the node; an admitted node takes
  *     precedence over a new node in a conflict
- * @param startedMs the start time of the node's process; if both or neither of two conflicting nodes were admitted, the node that started earlier takes precedence
+ * @param startedMs the start time of the node's process; if both or neither of two conflicting
+ *     nodes were admitted, the node that started earlier takes precedence
  * @param settings the settings that must be equal on all nodes
  * @param demand for each topic that is indexed on demand, the timestamp from which the node indexes
  *     it

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The Whence cluster's membership, maintained through a Kafka consumer group. The last group assignment, which lists the admitted nodes (the roster), stays in effect while the group coordinator is unreachable. A node that is rejected because its ID, address or settings conflict with another node stays in the group, and is admitted once the conflict is resolved. Thread-safe.
+ * The Whence cluster's membership, maintained through a Kafka consumer group. The last group
+ * assignment, which lists the admitted nodes (the roster), stays in effect while the group
+ * coordinator is unreachable. A node that is rejected because its ID, address or settings conflict
+ * with another node stays in the group, and is admitted once the conflict is resolved. Thread-safe.
  *
  * <p>The placement is the assignment of partitions to Whence nodes. A node is warm once all its
  * replicas have caught up.
@@ -44,7 +47,8 @@ public final class ClusterMembership implements Cluster {
   private volatile String problem = "";
 
   /** Whether this node is admitted, and every node restored from disk has rejoined or expired. */
-  private volatile boolean confirmed;
+  private volatile boolean membershipConfirmed;
+
   private volatile boolean warm;
 
   /**
@@ -68,7 +72,8 @@ public final class ClusterMembership implements Cluster {
     this.knownNodes = new KnownNodes(options.reassignDelay());
     this.placement = new Placement(self.id(), List.of(), options.replicationFactor());
 
-    this.session = new GroupSession(group, options.sessionTimeout(), clientSettings, new Participant());
+    this.session =
+        new GroupSession(group, options.sessionTimeout(), clientSettings, new Participant());
   }
 
   static String hash(String text) {
@@ -81,7 +86,9 @@ public final class ClusterMembership implements Cluster {
     }
   }
 
-  /** Restores the members that were known before the restart. Call this method before {@link #run}. */
+  /**
+   * Restores the members that were known before the restart. Call this method before {@link #run}.
+   */
   public void restore(List<Member> members) {
     members.forEach(knownNodes::restore);
     placement = new Placement(self.id(), knownNodes.list(), options.replicationFactor());
@@ -115,10 +122,13 @@ public final class ClusterMembership implements Cluster {
   }
 
   /**
-   * Announces that this node has caught up with a placement, so that the previous owners of its partitions can release their replicas. The call has no effect if the placement is outdated, or if it still includes nodes that were restored from disk and have not rejoined. In those cases, the other members may expect this node to host additional partitions.
+   * Announces that this node has caught up with a placement, so that the previous owners of its
+   * partitions can release their replicas. The call has no effect if the placement is outdated, or
+   * if it still includes nodes that were restored from disk and have not rejoined. In those cases,
+   * the other members may expect this node to host additional partitions.
    */
   public void markWarm(Placement appliedPlacement) {
-    if (confirmed && appliedPlacement.equals(placement)) {
+    if (membershipConfirmed && appliedPlacement.equals(placement)) {
       warm = true;
       session.rejoin();
     }
@@ -198,7 +208,7 @@ public final class ClusterMembership implements Cluster {
           isAdmitted(),
           startedMs,
           settings,
-          Roster.limit(localDemand.get(), placement.nodes().size()));
+          Roster.truncateDemand(localDemand.get(), placement.nodes().size()));
     }
 
     @Override
@@ -207,7 +217,7 @@ public final class ClusterMembership implements Cluster {
       if (isAdmitted()) {
         knownNodes.update(newRoster.nodes(), System.nanoTime());
       } else {
-        knownNodes.suspend();
+        knownNodes.markAllAbsent();
       }
       if (warm && newRoster.nodes().contains(new Node(self, Node.State.WARMING))) {
         session.rejoin(); // The consumer ignores a rejoin request made during a rebalance.
@@ -223,7 +233,7 @@ public final class ClusterMembership implements Cluster {
       if (changed) {
         placement = new Placement(self.id(), nodes, options.replicationFactor());
       }
-      confirmed = isAdmitted() && knownNodes.isConfirmed();
+      membershipConfirmed = isAdmitted() && knownNodes.isConfirmed();
       if (!roster.rejection().isEmpty()) {
         failed(roster.rejection());
       } else if (isAdmitted() && (changed || !problem.isEmpty())) {

@@ -23,7 +23,12 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the user data of the consumer group that tracks the nodes of a Whence cluster. A {@link Candidate} is a node's JoinGroup metadata, and a {@link Roster} is the SyncGroup assignment. Both are written as a zlib stream of {@link DataOutputStream} fields. Readers ignore trailing bytes, so a release can append fields without changing the version. In the layout below, {@code demand} lists the start times of the on-demand indexes, and {@code warm} means that all of a node's replicas have caught up.
+ * Encodes and decodes the user data of the consumer group that tracks the nodes of a Whence
+ * cluster. A {@link Candidate} is a node's JoinGroup metadata, and a {@link Roster} is the
+ * SyncGroup assignment. Both are written as a zlib stream of {@link DataOutputStream} fields.
+ * Readers ignore trailing bytes, so a release can append fields without changing the version. In
+ * the layout below, {@code demand} lists the start times of the on-demand indexes, and {@code warm}
+ * means that all of a node's replicas have caught up.
  *
  * <pre>
  * candidate: version:i8 nodes demand admitted:bool startedMs:i64 count:i32 (key:utf value:utf)*
@@ -40,7 +45,7 @@ final class GroupCodec {
   private GroupCodec() {}
 
   @FunctionalInterface
-  private interface Fields {
+  private interface GroupFieldWriter {
     void write(DataOutputStream out) throws IOException;
   }
 
@@ -63,7 +68,8 @@ final class GroupCodec {
     return write(roster.nodes(), roster.demand(), out -> out.writeUTF(roster.rejection()));
   }
 
-  private static byte[] write(List<Node> nodes, Map<TopicId, Long> demand, Fields trailingFields) {
+  private static byte[] write(
+      List<Node> nodes, Map<TopicId, Long> demand, GroupFieldWriter trailingFields) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(bytes, true))) {
       out.writeByte(VERSION);
@@ -92,10 +98,10 @@ final class GroupCodec {
     return bytes.toByteArray();
   }
 
-  static Candidate candidate(@Nullable ByteBuffer data) throws IOException {
+  static Candidate decodeCandidate(@Nullable ByteBuffer data) throws IOException {
     DataInputStream in = open(data);
-    Node node = nodes(in).stream().findFirst().orElseThrow(() -> new IOException("no node"));
-    Map<TopicId, Long> demand = demand(in);
+    Node node = readNodes(in).stream().findFirst().orElseThrow(() -> new IOException("no node"));
+    Map<TopicId, Long> demand = readDemand(in);
     boolean admitted = in.readBoolean();
     long startedMs = in.readLong();
     Map<String, String> settings = new TreeMap<>();
@@ -105,10 +111,10 @@ final class GroupCodec {
     return new Candidate(node, admitted, startedMs, settings, demand);
   }
 
-  static Roster roster(@Nullable ByteBuffer data) throws IOException {
+  static Roster decodeRoster(@Nullable ByteBuffer data) throws IOException {
     DataInputStream in = open(data);
-    List<Node> nodes = nodes(in);
-    Map<TopicId, Long> demand = demand(in);
+    List<Node> nodes = readNodes(in);
+    Map<TopicId, Long> demand = readDemand(in);
     return new Roster(in.readUTF(), nodes, demand);
   }
 
@@ -129,7 +135,7 @@ final class GroupCodec {
     }
   }
 
-  private static List<Node> nodes(DataInputStream in) throws IOException {
+  private static List<Node> readNodes(DataInputStream in) throws IOException {
     List<String> hashes = new ArrayList<>();
     byte[] bytes = new byte[HASH_BYTES];
     for (int remaining = in.readInt(); remaining > 0; remaining--) {
@@ -144,7 +150,7 @@ final class GroupCodec {
     return nodes;
   }
 
-  private static Map<TopicId, Long> demand(DataInputStream in) throws IOException {
+  private static Map<TopicId, Long> readDemand(DataInputStream in) throws IOException {
     Map<TopicId, Long> demand = new HashMap<>();
     for (int remaining = in.readInt(); remaining > 0; remaining--) {
       demand.put(new TopicId(new UUID(in.readLong(), in.readLong())), in.readLong());

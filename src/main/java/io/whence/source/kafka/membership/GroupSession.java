@@ -28,7 +28,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  */
 final class GroupSession {
   private static final Pattern NO_TOPICS = Pattern.compile("(?!)");
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
   private static final long RETRY_MS = 2_000;
 
@@ -74,7 +74,7 @@ final class GroupSession {
     Map<String, Object> client = clientSettings.get();
     int sessionMs = Math.toIntExact(sessionTimeout.toMillis());
     Map<String, Object> settings = new HashMap<>();
-    ClientTimeouts.put(settings, client, sessionTimeout);
+    ClientTimeouts.addDefaults(settings, client, sessionTimeout);
     settings.putAll(client);
     settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
     settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "classic");
@@ -97,7 +97,7 @@ final class GroupSession {
       try {
         participate(task);
       } catch (RuntimeException e) {
-        listener.failed(explain(e));
+        listener.failed(describeFailure(e));
         delayMs = e instanceof AuthenticationException ? LOGIN_RETRY_MS : RETRY_MS;
       }
     } while (task.pause(Duration.ofMillis(delayMs)));
@@ -115,7 +115,8 @@ final class GroupSession {
   }
 
   private void poll(KafkaConsumer<byte[], byte[]> consumer, BackgroundTask task) {
-    // poll() does not report an unreachable coordinator, so detect that case with the metric that counts the coordinator's heartbeat responses.
+    // poll() does not report an unreachable coordinator, so detect that case with the metric that
+    // counts the coordinator's heartbeat responses.
     var heartbeats =
         consumer.metrics().values().stream()
             .filter(metric -> metric.metricName().name().equals("heartbeat-total"))
@@ -129,7 +130,7 @@ final class GroupSession {
       if (rejoin.getAndSet(false)) {
         consumer.enforceRebalance("node is warm");
       }
-      consumer.poll(POLL);
+      consumer.poll(POLL_TIMEOUT);
       Object count = heartbeats.metricValue();
       if (!count.equals(lastCount)) {
         lastCount = count;
@@ -144,7 +145,7 @@ final class GroupSession {
     }
   }
 
-  private String explain(RuntimeException failure) {
+  private String describeFailure(RuntimeException failure) {
     if (failure instanceof GroupAuthorizationException) {
       return "Kafka denied access to group '"
           + group
@@ -161,7 +162,10 @@ final class GroupSession {
     return "cannot join group '" + group + "': " + KafkaFailureText.of(failure);
   }
 
-  /** Requests a rebalance, which publishes the node's current state, for example that it is warm (all its replicas have caught up). */
+  /**
+   * Requests a rebalance, which publishes the node's current state, for example that it is warm
+   * (all its replicas have caught up).
+   */
   void rejoin() {
     rejoin.set(true);
   }

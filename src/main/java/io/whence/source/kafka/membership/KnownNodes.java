@@ -21,7 +21,8 @@ final class KnownNodes {
   private final Map<String, Long> absentSince = new HashMap<>();
 
   /**
-   * The IDs of nodes that were added by {@link #restore} and have not appeared in a roster since. The other members may already have removed these nodes from the cluster.
+   * The IDs of nodes that were added by {@link #restore} and have not appeared in a roster since.
+   * The other members may already have removed these nodes from the cluster.
    */
   private final Set<String> unconfirmed = new HashSet<>();
 
@@ -53,7 +54,7 @@ final class KnownNodes {
    * Marks all nodes absent after the group leader rejected this node. Their reassign delay starts
    * with the next roster.
    */
-  void suspend() {
+  void markAllAbsent() {
     list().forEach(node -> restore(node.member()));
     absentSince.clear();
   }

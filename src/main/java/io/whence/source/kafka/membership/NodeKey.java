@@ -19,8 +19,9 @@ import org.jose4j.lang.JoseException;
  * The key pair that authenticates one process to the other nodes of a Whence cluster. The key's
  * fingerprint is published through the consumer group that tracks the cluster's membership.
  *
- * <p>A token is a JSON Web Signature (JWS) whose header contains the sender's public key and whose payload is the recipient's fingerprint. A token is valid only for that recipient, so a process that takes over a dead node's address cannot
- * reuse the tokens that it receives. Thread-safe.
+ * <p>A token is a JSON Web Signature (JWS) whose header contains the sender's public key and whose
+ * payload is the recipient's fingerprint. A token is valid only for that recipient, so a process
+ * that takes over a dead node's address cannot reuse the tokens that it receives. Thread-safe.
  */
 public final class NodeKey {
   private static final String ALGORITHM = AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256;
@@ -41,7 +42,10 @@ public final class NodeKey {
       throw new IllegalStateException("this JVM cannot generate P-256 keys", e);
     }
     fingerprint = fingerprintOf(key);
-    var unused = sign(fingerprint); // Load the signature algorithm now, so that loading it does not block an event loop later.
+    var unused =
+        sign(
+            fingerprint); // Load the signature algorithm now, so that loading it does not block an
+                          // event loop later.
   }
 
   public String fingerprint() {

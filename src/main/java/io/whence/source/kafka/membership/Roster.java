@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  */
 record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
   /**
-   * The maximum total number of {@code demand} entries across all members. The limit is needed because Kafka stores a group's subscriptions
-   * and assignments in one record of at most 1 MiB.
+   * The maximum total number of {@code demand} entries across all members. The limit is needed
+   * because Kafka stores a group's subscriptions and assignments in one record of at most 1 MiB.
    */
   private static final int DEMAND_ENTRIES_PER_GROUP = 5_000;
 
@@ -29,10 +29,10 @@ record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
   }
 
   /**
-   * Truncates a {@code demand} map to one node's share of {@link #DEMAND_ENTRIES_PER_GROUP}, keeping the
-   * topics with the earliest timestamps.
+   * Truncates a {@code demand} map to one node's share of {@link #DEMAND_ENTRIES_PER_GROUP},
+   * keeping the topics with the earliest timestamps.
    */
-  static Map<TopicId, Long> limit(Map<TopicId, Long> demand, int nodeCount) {
+  static Map<TopicId, Long> truncateDemand(Map<TopicId, Long> demand, int nodeCount) {
     return demand.entrySet().stream()
         .sorted(Map.Entry.comparingByValue())
         .limit(

@@ -15,7 +15,9 @@ import org.apache.kafka.common.Configurable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition assignor that assigns no partitions and instead sends every member the {@link Roster}, which lists the nodes of the Whence cluster, as user data. KafkaConsumer instantiates it by reflection.
+ * A partition assignor that assigns no partitions and instead sends every member the {@link
+ * Roster}, which lists the nodes of the Whence cluster, as user data. KafkaConsumer instantiates it
+ * by reflection.
  */
 public final class RosterAssignor implements ConsumerPartitionAssignor, Configurable {
   /** The consumer setting that holds the {@link GroupSession.Listener}. */
@@ -47,9 +49,9 @@ public final class RosterAssignor implements ConsumerPartitionAssignor, Configur
         .forEach(
             (id, subscription) -> {
               try {
-                candidates.put(id, GroupCodec.candidate(subscription.userData()));
+                candidates.put(id, GroupCodec.decodeCandidate(subscription.userData()));
               } catch (IOException e) {
-                assignments.put(id, assignment(GroupCodec.encode(incompatible(e))));
+                assignments.put(id, assignment(GroupCodec.encode(incompatibleFormatRejection(e))));
               }
             });
     Admission admission = new Admission(candidates.values());
@@ -75,14 +77,14 @@ public final class RosterAssignor implements ConsumerPartitionAssignor, Configur
   public void onAssignment(Assignment assignment, ConsumerGroupMetadata metadata) {
     Roster roster;
     try {
-      roster = GroupCodec.roster(assignment.userData());
+      roster = GroupCodec.decodeRoster(assignment.userData());
     } catch (IOException e) {
-      roster = incompatible(e);
+      roster = incompatibleFormatRejection(e);
     }
     Objects.requireNonNull(listener).assigned(roster);
   }
 
-  private static Roster incompatible(IOException cause) {
+  private static Roster incompatibleFormatRejection(IOException cause) {
     return Roster.rejected(
         "this node and the group leader use different formats ("
             + FailureText.of(cause)

@@ -23,11 +23,14 @@ public final class RosterFile {
   /** Returns the stored members, or none if the file is missing or unreadable. */
   public List<Member> read() {
     try {
-      return GroupCodec.roster(file.read().map(ByteBuffer::wrap).orElse(null)).nodes().stream()
+      return GroupCodec.decodeRoster(file.read().map(ByteBuffer::wrap).orElse(null))
+          .nodes()
+          .stream()
           .map(Node::member)
           .toList();
     } catch (IOException e) {
-      // Losing the file only causes extra downloads, and the file is rewritten after the next rebalance.
+      // Losing the file only causes extra downloads, and the file is rewritten after the next
+      // rebalance.
       return List.of();
     }
   }

@@ -17,8 +17,9 @@ import java.util.concurrent.Executor;
 
 /**
  * Lists log end offsets with the admin client, as a fallback for the partitions that {@code
- * LogEndClient} cannot handle. Each instance is used for one request from a Whence client. ListOffsets requests are sent from a
- * worker thread, because recreating the admin client can block. Thread-safe.
+ * LogEndClient} cannot handle. Each instance is used for one request from a Whence client.
+ * ListOffsets requests are sent from a worker thread, because recreating the admin client can
+ * block. Thread-safe.
  */
 final class AdminLogEnds {
   private static final Position END = new Position.Latest();
@@ -42,7 +43,10 @@ final class AdminLogEnds {
     this.workers = workers;
   }
 
-  /** Queues the batch entries (partitions) at the given indexes, and completes them when the ListOffsets response arrives. Does not block. */
+  /**
+   * Queues the batch entries (partitions) at the given indexes, and completes them when the
+   * ListOffsets response arrives. Does not block.
+   */
   void list(LogEndBatch batch, int[] indexes) {
     boolean isScheduled;
     synchronized (this) {
@@ -53,17 +57,17 @@ final class AdminLogEnds {
     }
     if (!isScheduled) {
       try {
-        workers.execute(() -> send(take()));
+        workers.execute(() -> send(drainQueue()));
       } catch (RuntimeException e) {
         fail(
-            take(),
+            drainQueue(),
             WhenceException.of(
                 ErrorReason.OVERLOADED, "no worker is free to contact the leaders; retry later"));
       }
     }
   }
 
-  private synchronized List<Entry> take() {
+  private synchronized List<Entry> drainQueue() {
     List<Entry> entries = queued;
     queued = new ArrayList<>();
     return entries;

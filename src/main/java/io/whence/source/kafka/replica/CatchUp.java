@@ -23,10 +23,12 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms that replicas have reached their leaders' high watermarks. It gets the high watermarks with one ListOffsets request per leader, which concurrent callers share. It then waits for the replica fetchers to reach those offsets. It never blocks. Not thread-safe.
+ * Confirms that replicas have reached their leaders' high watermarks. It gets the high watermarks
+ * with one ListOffsets request per leader, which concurrent callers share. It then waits for the
+ * replica fetchers to reach those offsets. It never blocks. Not thread-safe.
  */
 public final class CatchUp {
-  static final String FETCH_FAILING = "cannot be fetched: ";
+  static final String FETCH_FAILURE_PREFIX = "cannot be fetched: ";
 
   private final Deadline deadline;
   private final BrokerWait wait;
@@ -34,12 +36,15 @@ public final class CatchUp {
   private final Consumer<List<LogEndBatch>> logEnds;
   private final AdminLogEnds adminLogEnds;
   private final List<PendingTopic> topics = new ArrayList<>();
+
   /** The leader's high watermark for each replica that has not reached it yet. */
-  private final Map<FollowedPartition, LeaderOffset> laggingEnds = new HashMap<>();
+  private final Map<FollowedPartition, LeaderOffset> targetOffsets = new HashMap<>();
+
   private final Map<TopicPartition, WhenceException> failures = new HashMap<>();
 
   /**
-   * The partitions of one topic that are being checked. Each partition is an entry of {@code batch}, and the arrays use the same indexes as those entries.
+   * The partitions of one topic that are being checked. Each partition is an entry of {@code
+   * batch}, and the arrays use the same indexes as those entries.
    *
    * @param replicas finds a replica by partition number
    * @param fetchedHighWatermarks the high watermarks last fetched before ListOffsets was sent
@@ -67,18 +72,21 @@ public final class CatchUp {
   /** Adds a replica that this node no longer hosts, but that is still open for running requests. */
   public void add(FollowedPartition replica) {
     PendingTopic pending =
-        pending(replica.partition().topic(), replica.topicId(), 1, number -> replica);
+        newPendingTopic(replica.partition().topic(), replica.topicId(), 1, number -> replica);
     add(pending, replica.state(), replica.partition().partition());
     addIfNotEmpty(pending);
   }
 
   /**
-   * Adds partitions of a topic to the check. The array must not contain duplicates. A partition without a local replica fails with {@code NOT_FOLLOWED}, and a partition that does not exist is ignored.
+   * Adds partitions of a topic to the check. The array must not contain duplicates. A partition
+   * without a local replica fails with {@code NOT_FOLLOWED}, and a partition that does not exist is
+   * ignored.
    */
   public void add(FollowedTopic topic, int[] partitions) {
-    PendingTopic pending = pending(topic.name(), topic.id(), partitions.length, topic::partition);
+    PendingTopic pending =
+        newPendingTopic(topic.name(), topic.id(), partitions.length, topic::partition);
     for (int partition : partitions) {
-      if (topic.hosts(partition)) {
+      if (topic.hasReplica(partition)) {
         add(pending, topic.state(partition), partition);
       } else if (partition < topic.count()) {
         failures.put(new TopicPartition(topic.name(), partition), topic.notIndexed(partition));
@@ -87,7 +95,7 @@ public final class CatchUp {
     addIfNotEmpty(pending);
   }
 
-  private PendingTopic pending(
+  private PendingTopic newPendingTopic(
       String topic, TopicId id, int capacity, IntFunction<FollowedPartition> replicas) {
     return new PendingTopic(
         new LogEndBatch(topic, id, capacity, adminLogEnds::list),
@@ -102,11 +110,17 @@ public final class CatchUp {
     }
   }
 
-  /** Adds a replica to the ListOffsets batch. If replication is failing or has not caught up since startup, an error is recorded instead. */
+  /**
+   * Adds a replica to the ListOffsets batch. If replication is failing or has not caught up since
+   * startup, an error is recorded instead.
+   */
   private void add(PendingTopic pending, ReplicaState state, int partition) {
     KafkaFault fault = state.fault;
     if (fault != null) {
-      fail(pending.replicas.apply(partition), fault.reason(), FETCH_FAILING + fault.message());
+      fail(
+          pending.replicas.apply(partition),
+          fault.reason(),
+          FETCH_FAILURE_PREFIX + fault.message());
     } else if (state.isCaughtUp()) {
       FetchedBounds bounds = Objects.requireNonNull(state.bounds(), "a Fetch response");
       int entry = pending.batch.add(partition, bounds.leaderEpoch());
@@ -129,9 +143,9 @@ public final class CatchUp {
       return Uni.createFrom().item(failures);
     }
     return wait.await(deadline.remaining(), this::listOffsets, responses -> responses)
-        .invoke(() -> topics.forEach(this::readEnds))
+        .invoke(() -> topics.forEach(this::compareWithLogEnds))
         .chain(this::awaitFetchers)
-        .invoke(() -> laggingEnds.forEach(this::complete))
+        .invoke(() -> targetOffsets.forEach(this::confirmOrFail))
         .replaceWith(failures)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(overload -> failAll((WhenceException) overload));
@@ -157,7 +171,7 @@ public final class CatchUp {
     return responses;
   }
 
-  private void readEnds(PendingTopic pending) {
+  private void compareWithLogEnds(PendingTopic pending) {
     BitSet reached = new BitSet(pending.batch.size());
     for (int entry = 0; entry < pending.batch.size(); entry++) {
       reached.set(entry, hasReached(pending, entry));
@@ -167,7 +181,8 @@ public final class CatchUp {
     long oldestSyncNanos = startNanos;
     for (int entry = reached.nextSetBit(0); entry >= 0; entry = reached.nextSetBit(entry + 1)) {
       long previousSyncNanos = pending.states[entry].confirm(startNanos);
-      oldestSyncNanos = previousSyncNanos - oldestSyncNanos < 0 ? previousSyncNanos : oldestSyncNanos;
+      oldestSyncNanos =
+          previousSyncNanos - oldestSyncNanos < 0 ? previousSyncNanos : oldestSyncNanos;
     }
     if (pending.states[0].wasTooStale(oldestSyncNanos, System.nanoTime())) {
       reached.stream().forEach(entry -> pending.replica(entry).log().notifyWatchers());
@@ -175,7 +190,8 @@ public final class CatchUp {
   }
 
   /**
-   * Returns whether a replica has reached its leader's log end. If it has not, this method records the replica as failed or lagging.
+   * Returns whether a replica has reached its leader's log end. If it has not, this method records
+   * the replica as failed or lagging.
    */
   private boolean hasReached(PendingTopic pending, int entry) {
     LogEndBatch batch = pending.batch;
@@ -198,29 +214,30 @@ public final class CatchUp {
     }
     boolean reached = pending.states[entry].hasReached(offset, epoch);
     if (!reached) {
-      laggingEnds.put(pending.replica(entry), new LeaderOffset(offset, -1, epoch));
+      targetOffsets.put(pending.replica(entry), new LeaderOffset(offset, -1, epoch));
     }
     return reached;
   }
 
   private Uni<?> awaitFetchers() {
-    if (laggingEnds.isEmpty()) {
+    if (targetOffsets.isEmpty()) {
       return Uni.createFrom().voidItem();
     }
     List<CompletableFuture<?>> fetches = new ArrayList<>();
-    laggingEnds.forEach((partition, end) -> fetches.add(partition.whenReached(end)));
+    targetOffsets.forEach((partition, end) -> fetches.add(partition.whenReached(end)));
     // Wake the fetchers only after all target offsets are registered, so that one Fetch request
     // covers all lagging partitions.
-    laggingEnds.keySet().forEach(FollowedPartition::wakeFetcher);
+    targetOffsets.keySet().forEach(FollowedPartition::wakeFetcher);
     return wait.await(deadline.remaining(), () -> fetches, futures -> futures)
-        // If the server is too overloaded to wait, skip the wait. Only the partitions that are still
+        // If the server is too overloaded to wait, skip the wait. Only the partitions that are
+        // still
         // lagging will then fail.
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithNull()
         .eventually(() -> fetches.forEach(future -> future.complete(null)));
   }
 
-  private void complete(FollowedPartition partition, LeaderOffset end) {
+  private void confirmOrFail(FollowedPartition partition, LeaderOffset end) {
     ReplicaState state = partition.state();
     KafkaFault fault = state.fault;
     if (state.hasReached(end.offset(), end.leaderEpoch())) {
@@ -228,7 +245,7 @@ public final class CatchUp {
         partition.log().notifyWatchers();
       }
     } else if (fault != null) {
-      fail(partition, fault.reason(), FETCH_FAILING + fault.message());
+      fail(partition, fault.reason(), FETCH_FAILURE_PREFIX + fault.message());
     } else {
       fail(
           partition,

@@ -13,15 +13,18 @@ import java.util.concurrent.TimeUnit;
 /**
  * Tracks when a replica was last checked for records that its leader's log cleaner removed.
  *
- * <p>The <em>check time</em> is the time at which the last successful check started. Invariant: the replica holds no record that the leader had already removed at the check time. The <em>check age</em> is the time elapsed since then.
- * Thread-safe; {@link #ageMs} takes no lock and allocates nothing.
+ * <p>The <em>check time</em> is the time at which the last successful check started. Invariant: the
+ * replica holds no record that the leader had already removed at the check time. The <em>check
+ * age</em> is the time elapsed since then. Thread-safe; {@link #ageMs} takes no lock and allocates
+ * nothing.
  */
 public final class CompactionStatus {
   /** The check age reported for a replica whose topic is not compacted. */
   public static final long NOT_COMPACTED = PartitionLogs.NO_AGE;
 
   /**
-   * The check age reported for a replica whose records were fetched before this process started and have not been checked since.
+   * The check age reported for a replica whose records were fetched before this process started and
+   * have not been checked since.
    */
   public static final long UNCHECKED = PartitionLogs.UNCHECKED;
 
@@ -32,7 +35,8 @@ public final class CompactionStatus {
   public static final long BEFORE_STARTUP = Long.MIN_VALUE;
 
   /**
-   * The name of an empty marker file. If it exists at startup, the replica is checked even if the topic's cleanup policy no longer includes compaction.
+   * The name of an empty marker file. If it exists at startup, the replica is checked even if the
+   * topic's cleanup policy no longer includes compaction.
    */
   private static final String MARKER = "compacted";
 
@@ -41,12 +45,13 @@ public final class CompactionStatus {
   private volatile long checkedNanos;
 
   /**
-   * The time at which the last check completed. A snapshot taken before this time may not reflect that check, so its check age is computed from {@link #previousNanos}.
+   * The time at which the last check completed. A snapshot taken before this time may not reflect
+   * that check, so its check age is computed from {@link #previousCheckedNanos}.
    */
   private volatile long completedNanos = System.nanoTime();
 
   /** The check time before the last check completed. */
-  private volatile long previousNanos;
+  private volatile long previousCheckedNanos;
 
   @GuardedBy("this")
   private boolean wasCompacted;
@@ -61,7 +66,7 @@ public final class CompactionStatus {
     LogSnapshot stored = log.snapshot();
     checkedNanos =
         stored.firstOffset() >= stored.highWatermark() ? System.nanoTime() : BEFORE_STARTUP;
-    previousNanos = checkedNanos;
+    previousCheckedNanos = checkedNanos;
   }
 
   /**
@@ -74,7 +79,7 @@ public final class CompactionStatus {
     }
     long nanos = checkedNanos;
     if (nowNanos - completedNanos < 0) {
-      nanos = previousNanos;
+      nanos = previousCheckedNanos;
     }
     return nanos == BEFORE_STARTUP
         ? UNCHECKED
@@ -89,7 +94,8 @@ public final class CompactionStatus {
   }
 
   /**
-   * Returns whether the topic is compacted, or was compacted earlier and still needs one final check for records that were removed before compaction was disabled.
+   * Returns whether the topic is compacted, or was compacted earlier and still needs one final
+   * check for records that were removed before compaction was disabled.
    */
   public synchronized boolean needsChecks() {
     return state.mayBeCompacted && wasCompacted;
@@ -132,7 +138,7 @@ public final class CompactionStatus {
     if (log.firstOffset() < firstOffset) {
       return false;
     }
-    previousNanos = checkedNanos;
+    previousCheckedNanos = checkedNanos;
     completedNanos = System.nanoTime();
     checkedNanos = nanos;
     return true;
@@ -148,7 +154,9 @@ public final class CompactionStatus {
   }
 
   /**
-   * Adds backfilled (older) records to the replica with {@link FollowedLog#prepend}. The check time is first moved back to the start of the backfill, because the leader may have removed some of those records since they were fetched.
+   * Adds backfilled (older) records to the replica with {@link FollowedLog#prepend}. The check time
+   * is first moved back to the start of the backfill, because the leader may have removed some of
+   * those records since they were fetched.
    *
    * @param fetchedSinceNanos when the backfill began, or {@link #BEFORE_STARTUP}
    */

@@ -15,7 +15,8 @@ import java.nio.ByteBuffer;
  * value or a header), before a replica stores them. It runs outside the log's lock, because it can
  * wait for the Schema Registry. Thread-safe.
  *
- * <p>Invariant: every batch is converted, except for transaction markers and corrupt batches. The log rejects corrupt batches when they are appended.
+ * <p>Invariant: every batch is converted, except for transaction markers and corrupt batches. The
+ * log rejects corrupt batches when they are appended.
  */
 public final class EventTimeBatches {
   private static final ThreadLocal<BatchStripper> STRIPPER =
@@ -28,8 +29,9 @@ public final class EventTimeBatches {
   }
 
   /**
-   * Returns a copy of the batches that has event times as timestamps, and no keys, values or headers. The result is valid until this thread's
-   * next call, and {@code fetched} stays unchanged.
+   * Returns a copy of the batches that has event times as timestamps, and no keys, values or
+   * headers. The result is valid until this thread's next call, and {@code fetched} stays
+   * unchanged.
    *
    * @throws io.whence.model.WhenceException {@code REGISTRY_UNAVAILABLE} if a schema cannot be
    *     fetched
@@ -45,7 +47,7 @@ public final class EventTimeBatches {
       if (size < BatchFormat.RECORDS || size > in.limit() - position) {
         break;
       }
-      if (!restamp(batch, out)) {
+      if (!tryReplaceTimestamps(batch, out)) {
         out.copy(in.slice(position, (int) size));
       }
       position += (int) size;
@@ -56,13 +58,13 @@ public final class EventTimeBatches {
     return out.bytes();
   }
 
-  private boolean restamp(RecordBatch batch, BatchStripper out) {
+  private boolean tryReplaceTimestamps(RecordBatch batch, BatchStripper out) {
     if (BatchValidator.fault(batch, batch.sizeInBytes(), FollowPosition.NO_EPOCH).isPresent()
         || batch.isControl()) {
       return false;
     }
     try {
-      out.restamp(batch, this::timestampMs);
+      out.stripWithNewTimestamps(batch, this::timestampMs);
       return true;
     } catch (InvalidBatchException e) {
       // The caller passes the batch on unchanged. The log then fails on the same record when it

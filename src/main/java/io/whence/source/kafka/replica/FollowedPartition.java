@@ -27,8 +27,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local replica of a Kafka partition that this server follows (replicates). The replica serves lookups only if a recent response from the
- * leader confirmed that the replica had reached the log end. Any thread may read the replica, but only the partition's fetcher thread writes to it.
+ * The local replica of a Kafka partition that this server follows (replicates). The replica serves
+ * lookups only if a recent response from the leader confirmed that the replica had reached the log
+ * end. Any thread may read the replica, but only the partition's fetcher thread writes to it.
  */
 public final class FollowedPartition implements PartitionFeed {
 
@@ -38,17 +39,23 @@ public final class FollowedPartition implements PartitionFeed {
   private final Bandwidth catchUpLimit;
   private final boolean backlogOnly;
   private final FollowedLog log;
-  private final ResetOffsetLookup start;
+  private final ResetOffsetLookup resetOffsetLookup;
   private final ReplicaState state;
   private final CompactionStatus compaction;
 
   private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
 
-  /** A scheduled truncation or reset of the log. The fetcher applies it before it next reads the fetch position. */
+  /**
+   * A scheduled truncation or reset of the log. The fetcher applies it before it next reads the
+   * fetch position.
+   */
   private final AtomicReference<@Nullable LogChange> pendingChange = new AtomicReference<>();
 
-  /** Replaces record timestamps with event times, which are extracted from the key, value or a header. Null if the replica stores Kafka's record timestamps. */
-  private volatile @Nullable EventTimeBatches eventTime;
+  /**
+   * Replaces record timestamps with event times, which are extracted from the key, value or a
+   * header. Null if the replica stores Kafka's record timestamps.
+   */
+  private volatile @Nullable EventTimeBatches eventTimeConverter;
 
   /** The last failure to store fetched records, as opposed to a failure to fetch them. */
   private volatile @Nullable KafkaFault writeFault;
@@ -61,7 +68,7 @@ public final class FollowedPartition implements PartitionFeed {
   /** The first high watermark seen since startup. */
   private volatile long initialHighWatermark = Long.MAX_VALUE;
 
-  private volatile Fetched fetchedSoFar = new Fetched(0, 0);
+  private volatile FetchProgress fetchProgress = new FetchProgress(0, 0);
 
   /** Creates a replica without a bandwidth limit. */
   public FollowedPartition(
@@ -91,7 +98,7 @@ public final class FollowedPartition implements PartitionFeed {
     this.catchUpLimit = catchUpLimit;
     this.backlogOnly = backlogOnly;
     this.log = log;
-    this.start = resetOffsetLookup;
+    this.resetOffsetLookup = resetOffsetLookup;
     this.state = new ReplicaState(log.snapshot(), maxStaleness);
     this.compaction = new CompactionStatus(log, state);
     log.publishTo(state::publish);
@@ -124,17 +131,20 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Stores event times in place of record timestamps. Call it before the first fetch. */
   public void storeEventTime(EventTimeBatches batches) {
-    eventTime = batches;
+    eventTimeConverter = batches;
   }
 
   /** Returns whether the log's timestamps can be compared with the leader's. */
   public boolean hasRecordTimestamps() {
-    return eventTime == null;
+    return eventTimeConverter == null;
   }
 
-  /** Converts the timestamps of fetched batches to event times if this replica stores event times. Otherwise returns the batches unchanged. */
+  /**
+   * Converts the timestamps of fetched batches to event times if this replica stores event times.
+   * Otherwise returns the batches unchanged.
+   */
   public ByteBuffer withStoredTimestamps(ByteBuffer batches) {
-    EventTimeBatches converter = eventTime;
+    EventTimeBatches converter = eventTimeConverter;
     return converter == null ? batches : converter.convert(batches);
   }
 
@@ -156,7 +166,10 @@ public final class FollowedPartition implements PartitionFeed {
     return failingSinceNanos;
   }
 
-  /** Returns the leader's bounds (log start offset, high watermark and last stable offset) from the last Fetch response, or empty if there has been no response since startup. */
+  /**
+   * Returns the leader's bounds (log start offset, high watermark and last stable offset) from the
+   * last Fetch response, or empty if there has been no response since startup.
+   */
   public Optional<FetchedBounds> bounds() {
     return Optional.ofNullable(state.bounds());
   }
@@ -165,8 +178,8 @@ public final class FollowedPartition implements PartitionFeed {
     return compaction;
   }
 
-  public Fetched fetchedSoFar() {
-    return fetchedSoFar;
+  public FetchProgress fetchProgress() {
+    return fetchProgress;
   }
 
   /** Returns the time since the replica was last known to be in sync with the leader. */
@@ -195,11 +208,11 @@ public final class FollowedPartition implements PartitionFeed {
       if (usable != null) {
         return usable;
       }
-      requireComplete(nowNanos);
+      requireUpToDate(nowNanos);
     }
   }
 
-  private void requireComplete(long nowNanos) {
+  private void requireUpToDate(long nowNanos) {
     KafkaFault currentFault = state.fault;
     if (!state.isCaughtUp()) {
       throw failure(
@@ -241,7 +254,10 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * Returns whether the leader lacks a feature that replication needs, such as Fetch v12, so that lookups must query the brokers instead. Returns false for an event-time replica, because brokers cannot search by event time. Also returns false if the failure is local, such as a batch that is too large for the heap.
+   * Returns whether the leader lacks a feature that replication needs, such as Fetch v12, so that
+   * lookups must query the brokers instead. Returns false for an event-time replica, because
+   * brokers cannot search by event time. Also returns false if the failure is local, such as a
+   * batch that is too large for the heap.
    */
   public boolean isUnsupported() {
     KafkaFault currentFault = state.fault;
@@ -251,7 +267,11 @@ public final class FollowedPartition implements PartitionFeed {
         && hasRecordTimestamps();
   }
 
-  /** Creates an error for this partition. If the leader does not support replication by this server, {@code UNSUPPORTED} is replaced by {@code NOT_FOLLOWED}, which makes lookups query the brokers instead. */
+  /**
+   * Creates an error for this partition. If the leader does not support replication by this server,
+   * {@code UNSUPPORTED} is replaced by {@code NOT_FOLLOWED}, which makes lookups query the brokers
+   * instead.
+   */
   public WhenceException failure(ErrorReason reason, String problem) {
     return id.failure(
         reason == ErrorReason.UNSUPPORTED && isUnsupported() ? ErrorReason.NOT_FOLLOWED : reason,
@@ -265,7 +285,7 @@ public final class FollowedPartition implements PartitionFeed {
    * configured to start at the earliest offset.
    */
   boolean needsStartOffset() {
-    return !start.startOffsets().isEarliest()
+    return !resetOffsetLookup.startOffsets().isEarliest()
         && log.firstOffset() == 0
         && log.position().nextOffset() == 0;
   }
@@ -311,10 +331,10 @@ public final class FollowedPartition implements PartitionFeed {
     applyChange(
         () -> {
           log.raiseStart(Math.min(bounds.logStartOffset(), log.position().nextOffset()));
-          log.append(withStoredTimestamps(batches), ends(bounds));
+          log.append(withStoredTimestamps(batches), toLeaderOffsets(bounds));
         });
-    fetchedSoFar =
-        new Fetched(log.position().nextOffset(), fetchedSoFar.bytes() + batches.remaining());
+    fetchProgress =
+        new FetchProgress(log.position().nextOffset(), fetchProgress.bytes() + batches.remaining());
     applyBounds(bounds);
   }
 
@@ -328,14 +348,16 @@ public final class FollowedPartition implements PartitionFeed {
     }
     applyChange(
         () -> log.raiseStart(Math.min(lastBounds.logStartOffset(), log.position().nextOffset())));
-    log.applyLeaderOffsets(ends(lastBounds));
+    log.applyLeaderOffsets(toLeaderOffsets(lastBounds));
     applyBounds(lastBounds);
   }
 
   /**
    * Returns whether the same bounds were applied recently and can be skipped. On a busy broker,
-   * every Fetch response confirms the bounds of all idle partitions. Applying the bounds to every idle log each time would cost more than storing the fetched records, so unchanged bounds are applied only a few times a second. They cannot be skipped entirely, because the log counts these updates to decide when to stop
-   * waiting for a missing transaction marker.
+   * every Fetch response confirms the bounds of all idle partitions. Applying the bounds to every
+   * idle log each time would cost more than storing the fetched records, so unchanged bounds are
+   * applied only a few times a second. They cannot be skipped entirely, because the log counts
+   * these updates to decide when to stop waiting for a missing transaction marker.
    */
   private boolean isRecentlyApplied(FetchedBounds lastBounds) {
     FetchedBounds applied = state.bounds();
@@ -399,7 +421,10 @@ public final class FollowedPartition implements PartitionFeed {
     awaitedEnds.forEach(this::completeIfReached);
   }
 
-  /** Notifies the log's watchers if replication has failed with a non-retriable error, so that they can report the error to their clients. */
+  /**
+   * Notifies the log's watchers if replication has failed with a non-retriable error, so that they
+   * can report the error to their clients.
+   */
   public void notifyOfPermanentFault() {
     KafkaFault currentFault = state.fault;
     if (currentFault != null && !currentFault.reason().isRetriable()) {
@@ -407,7 +432,7 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  private static LeaderOffsets ends(FetchedBounds bounds) {
+  private static LeaderOffsets toLeaderOffsets(FetchedBounds bounds) {
     return new LeaderOffsets(
         bounds.logStartOffset(), bounds.highWatermark(), bounds.lastStableOffset());
   }
@@ -427,7 +452,7 @@ public final class FollowedPartition implements PartitionFeed {
   @Override
   public void outOfRange() {
     state.markNotCaughtUp();
-    start.lookUp(this, startPosition -> pendingChange.set(() -> moveTo(startPosition)));
+    resetOffsetLookup.lookUp(this, startPosition -> pendingChange.set(() -> moveTo(startPosition)));
   }
 
   /** Schedules a truncation and refetch. Returns false if another change is pending. */
@@ -448,7 +473,10 @@ public final class FollowedPartition implements PartitionFeed {
     state.fault = newFault;
   }
 
-  /** Applies a change to the log. If the change fails, the error is recorded as the replica's fault and rethrown, so that the fetcher backs off. */
+  /**
+   * Applies a change to the log. If the change fails, the error is recorded as the replica's fault
+   * and rethrown, so that the fetcher backs off.
+   */
   private void applyChange(LogChange change) {
     try {
       change.apply();

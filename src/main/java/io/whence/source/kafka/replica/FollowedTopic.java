@@ -14,8 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kafka topic and the local replicas of the partitions that this Whence node follows (replicates). The replicas form the topic's index, so a partition with a replica is also called indexed. Immutable; the replicas are
- * thread-safe.
+ * A Kafka topic and the local replicas of the partitions that this Whence node follows
+ * (replicates). The replicas form the topic's index, so a partition with a replica is also called
+ * indexed. Immutable; the replicas are thread-safe.
  */
 public final class FollowedTopic implements PartitionLogs {
   private final String source;
@@ -25,10 +26,13 @@ public final class FollowedTopic implements PartitionLogs {
   private final TopicStatus status;
   private final List<FollowedPartition> partitions;
 
-  /** The replicas by partition number. An element is null if this node has no replica of that partition. */
-  private final FollowedPartition[] byNumber;
+  /**
+   * The replicas by partition number. An element is null if this node has no replica of that
+   * partition.
+   */
+  private final FollowedPartition[] replicasByPartition;
 
-  /** The state of each replica, indexed like {@link #byNumber}. */
+  /** The state of each replica, indexed like {@link #replicasByPartition}. */
   private final ReplicaState[] states;
 
   /** Creates a topic with {@code count} partitions, some or all of which may have no replica. */
@@ -38,7 +42,8 @@ public final class FollowedTopic implements PartitionLogs {
   }
 
   /**
-   * Creates a topic that shares {@code status} with other instances that have the same topic ID and partition count.
+   * Creates a topic that shares {@code status} with other instances that have the same topic ID and
+   * partition count.
    */
   public FollowedTopic(
       String source,
@@ -52,13 +57,13 @@ public final class FollowedTopic implements PartitionLogs {
     this.name = name;
     this.id = id;
     this.count = count;
-    this.byNumber = new FollowedPartition[replicas.isEmpty() ? 0 : count];
-    this.states = new ReplicaState[byNumber.length];
+    this.replicasByPartition = new FollowedPartition[replicas.isEmpty() ? 0 : count];
+    this.states = new ReplicaState[replicasByPartition.length];
     for (FollowedPartition replica : replicas) {
-      byNumber[replica.partition().partition()] = replica;
+      replicasByPartition[replica.partition().partition()] = replica;
       states[replica.partition().partition()] = replica.state();
     }
-    this.partitions = Arrays.stream(byNumber).filter(Objects::nonNull).toList();
+    this.partitions = Arrays.stream(replicasByPartition).filter(Objects::nonNull).toList();
   }
 
   public String source() {
@@ -87,7 +92,10 @@ public final class FollowedTopic implements PartitionLogs {
     return status.invalidation();
   }
 
-  /** Returns the error that requests fail with after Kafka has reported a different topic ID for this topic name. */
+  /**
+   * Returns the error that requests fail with after Kafka has reported a different topic ID for
+   * this topic name.
+   */
   public WhenceException recreatedAs(TopicId newId) {
     return WhenceException.of(
         ErrorReason.STALE_TOPIC,
@@ -100,7 +108,10 @@ public final class FollowedTopic implements PartitionLogs {
         newId);
   }
 
-  /** Returns the error that requests fail with after Kafka has reported that the topic does not exist. */
+  /**
+   * Returns the error that requests fail with after Kafka has reported that the topic does not
+   * exist.
+   */
   public WhenceException deleted() {
     return WhenceException.of(
         ErrorReason.UNKNOWN_TOPIC,
@@ -117,7 +128,7 @@ public final class FollowedTopic implements PartitionLogs {
   }
 
   /** Returns whether this node has a replica of a partition, caught up or not. */
-  public boolean hosts(int partition) {
+  public boolean hasReplica(int partition) {
     return partition >= 0 && partition < states.length && states[partition] != null;
   }
 
@@ -137,12 +148,12 @@ public final class FollowedTopic implements PartitionLogs {
 
   @Override
   public boolean isLocal(int partition) {
-    return hosts(partition) && states[partition].isCaughtUp();
+    return hasReplica(partition) && states[partition].isCaughtUp();
   }
 
   @Override
   public boolean isFailing(int partition) {
-    return hosts(partition) && states[partition].fault != null;
+    return hasReplica(partition) && states[partition].fault != null;
   }
 
   @Override
@@ -152,7 +163,7 @@ public final class FollowedTopic implements PartitionLogs {
 
   @Override
   public long stalenessMs(int partition, long sourceStalenessMs) {
-    return hosts(partition) ? partition(partition).stalenessMs() : 0;
+    return hasReplica(partition) ? partition(partition).stalenessMs() : 0;
   }
 
   @Override
@@ -174,8 +185,8 @@ public final class FollowedTopic implements PartitionLogs {
 
     @Override
     public long compactionCheckAgeMs(int partition) {
-      return topic.hosts(partition) && topic.states[partition].mayBeCompacted
-          ? topic.byNumber[partition].compaction().ageMs(nanos)
+      return topic.hasReplica(partition) && topic.states[partition].mayBeCompacted
+          ? topic.replicasByPartition[partition].compaction().ageMs(nanos)
           : NO_AGE;
     }
 
@@ -186,7 +197,7 @@ public final class FollowedTopic implements PartitionLogs {
 
     @Override
     public @Nullable LogSnapshot peek(int partition) {
-      return topic.hosts(partition) ? topic.states[partition].peek() : null;
+      return topic.hasReplica(partition) ? topic.states[partition].peek() : null;
     }
 
     @Override
@@ -202,22 +213,22 @@ public final class FollowedTopic implements PartitionLogs {
     @Override
     public LogSnapshot snapshot(int partition) {
       LogSnapshot usable =
-          topic.hosts(partition) ? topic.states[partition].usableSnapshot(nanos) : null;
+          topic.hasReplica(partition) ? topic.states[partition].usableSnapshot(nanos) : null;
       return usable == null ? topic.partition(partition).snapshot(nanos) : usable;
     }
 
     @Override
     public long stalenessMs(int partition, long sourceStalenessMs) {
-      return topic.hosts(partition) ? topic.states[partition].stalenessMs(nanos) : 0;
+      return topic.hasReplica(partition) ? topic.states[partition].stalenessMs(nanos) : 0;
     }
   }
 
   /** Returns a partition's replica, or throws {@code NOT_FOLLOWED} if this node has none. */
   public FollowedPartition partition(int partition) {
-    if (!hosts(partition)) {
+    if (!hasReplica(partition)) {
       throw notIndexed(partition);
     }
-    return byNumber[partition];
+    return replicasByPartition[partition];
   }
 
   /** Returns the error for a request that needs a partition's replica when this node has none. */
@@ -233,7 +244,10 @@ public final class FollowedTopic implements PartitionLogs {
                     + ".start, or run whence index start");
   }
 
-  /** Returns the full identifier of a partition, or throws {@code UNKNOWN_PARTITION} if it does not exist. */
+  /**
+   * Returns the full identifier of a partition, or throws {@code UNKNOWN_PARTITION} if it does not
+   * exist.
+   */
   public KafkaPartition identify(int partition) {
     if (partition >= count) {
       throw WhenceException.of(

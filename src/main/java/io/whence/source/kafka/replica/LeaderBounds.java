@@ -26,10 +26,13 @@ import java.util.stream.Collectors;
  */
 public final class LeaderBounds implements PartitionLogs {
   private final FollowedTopic topic;
-  private final Set<Integer> listedPartitions;
-  private final Map<String, CompletableFuture<Map<Integer, Integer>>> nodes;
+  private final Set<Integer> queriedPartitions;
+  private final Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds;
 
-  /** The ListOffsets responses for the log start offsets, last stable offsets and high watermarks, in that order. */
+  /**
+   * The ListOffsets responses for the log start offsets, last stable offsets and high watermarks,
+   * in that order.
+   */
   private final List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets;
 
   private LeaderBounds(
@@ -38,13 +41,14 @@ public final class LeaderBounds implements PartitionLogs {
       Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds,
       List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets) {
     this.topic = topic;
-    this.listedPartitions = queriedPartitions;
-    this.nodes = leaderIds;
+    this.queriedPartitions = queriedPartitions;
+    this.leaderIds = leaderIds;
     this.offsets = offsets;
   }
 
   /**
-   * Queries the leaders for the offsets of the given partitions that have no caught-up replica. Blocks until the leaders respond or the deadline passes.
+   * Queries the leaders for the offsets of the given partitions that have no caught-up replica.
+   * Blocks until the leaders respond or the deadline passes.
    */
   public static PartitionLogs list(
       Leaders leaders,
@@ -67,7 +71,7 @@ public final class LeaderBounds implements PartitionLogs {
               wait ->
                   wait.await(
                       deadline.remaining(),
-                      () -> leaders.nodes(List.of(topic.name())),
+                      () -> leaders.leaderIds(List.of(topic.name())),
                       Map::values));
       Set<Integer> partitionsWithLeader =
           Objects.requireNonNull(leaderIds.get(topic.name()))
@@ -113,11 +117,11 @@ public final class LeaderBounds implements PartitionLogs {
 
   @Override
   public LogSnapshot snapshot(int number) {
-    if (!listedPartitions.contains(number)) {
+    if (!queriedPartitions.contains(number)) {
       return topic.snapshot(number);
     }
     KafkaPartition partition = topic.identify(number);
-    LeaderResponses.get(partition, "DescribeTopics", nodes.get(topic.name()));
+    LeaderResponses.get(partition, "DescribeTopics", leaderIds.get(topic.name()));
     if (!offsets.get(0).containsKey(partition.partition())) {
       throw partition.failure(ErrorReason.LEADER_UNAVAILABLE, "has no leader; retry later");
     }

@@ -12,7 +12,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the responses of partition leaders after the caller has finished waiting for them. A response that is still pending is treated as timed out.
+ * Reads the responses of partition leaders after the caller has finished waiting for them. A
+ * response that is still pending is treated as timed out.
  */
 public final class LeaderResponses {
   private LeaderResponses() {}
@@ -45,7 +46,9 @@ public final class LeaderResponses {
   }
 
   /**
-   * Throws {@code STALE_TOPIC} if the topic was recreated. The caller must request {@code ids} after all of its requests that identify the topic by name. Topic IDs are never reused, so an unchanged ID proves that those earlier requests were served by the expected topic.
+   * Throws {@code STALE_TOPIC} if the topic was recreated. The caller must request {@code ids}
+   * after all of its requests that identify the topic by name. Topic IDs are never reused, so an
+   * unchanged ID proves that those earlier requests were served by the expected topic.
    */
   public static void requireSameTopic(
       KafkaPartition partition, Map<String, CompletableFuture<TopicId>> ids) {

@@ -10,10 +10,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends non-blocking requests for information about partition leaders and their offsets. Each partition has its own
- * future, so an unreachable leader does not delay the others. Thread-safe.
+ * Sends non-blocking requests for information about partition leaders and their offsets. Each
+ * partition has its own future, so an unreachable leader does not delay the others. Thread-safe.
  *
- * <p>Do not call {@link #listOffsets} for a partition that has no leader, because the admin client would then request metadata thousands of times a second.
+ * <p>Do not call {@link #listOffsets} for a partition that has no leader, because the admin client
+ * would then request metadata thousands of times a second.
  */
 public interface Leaders {
   /**
@@ -26,8 +27,8 @@ public interface Leaders {
       Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration timeout);
 
   /** Returns each topic's leader IDs by partition number, omitting partitions without a leader. */
-  Map<String, CompletableFuture<Map<Integer, Integer>>> nodes(Collection<String> topics);
+  Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds(Collection<String> topics);
 
   /** Returns the current IDs of topics, using one request. */
-  Map<String, CompletableFuture<TopicId>> ids(Collection<String> topics);
+  Map<String, CompletableFuture<TopicId>> topicIds(Collection<String> topics);
 }

@@ -29,7 +29,8 @@ public final class ReplicaDirectories {
    * Returns the partitions of a topic that are on disk, after completing any deletion that a crash
    * interrupted.
    */
-  public static List<Integer> stored(Path root, TopicId id, String topic) throws IOException {
+  public static List<Integer> storedPartitions(Path root, TopicId id, String topic)
+      throws IOException {
     Path directory = root.resolve(id.toString());
     if (!Files.isDirectory(directory)) {
       return List.of();
@@ -46,7 +47,8 @@ public final class ReplicaDirectories {
   }
 
   /**
-   * Deletes a closed replica. Its directory is renamed first, so that a crash cannot leave a log with gaps.
+   * Deletes a closed replica. Its directory is renamed first, so that a crash cannot leave a log
+   * with gaps.
    */
   public static void delete(Path root, TopicId id, TopicPartition partition) throws IOException {
     Path topicDirectory = root.resolve(id.toString());

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * reading it costs one CPU cache miss.
  *
  * <p>A confirmation records that the replica had all of the leader's records at a given time.
- * Readers reject the replica as too stale if the last confirmation is older than the maximum staleness. Invariant: after such a rejection, {@link #wasTooStale} returns true for the next confirmation, so that the caller can notify the listeners (watchers) that are waiting for the replica. Thread-safe.
+ * Readers reject the replica as too stale if the last confirmation is older than the maximum
+ * staleness. Invariant: after such a rejection, {@link #wasTooStale} returns true for the next
+ * confirmation, so that the caller can notify the listeners (watchers) that are waiting for the
+ * replica. Thread-safe.
  */
 final class ReplicaState {
   private static final AtomicLongFieldUpdater<ReplicaState> AS_OF_NANOS =
@@ -137,9 +140,11 @@ final class ReplicaState {
   }
 
   /**
-   * Records that the replica had all of the leader's records at the given {@link System#nanoTime}. Only the fetcher calls this method.
+   * Records that the replica had all of the leader's records at the given {@link System#nanoTime}.
+   * Only the fetcher calls this method.
    *
-   * @return whether the replica was not caught up or too stale before this call, so that readers may have rejected it
+   * @return whether the replica was not caught up or too stale before this call, so that readers
+   *     may have rejected it
    */
   boolean markCaughtUp(long nanos) {
     if (caughtUp) {
@@ -168,10 +173,12 @@ final class ReplicaState {
   }
 
   /**
-   * Returns whether a reader may have rejected the replica as too stale before the latest confirmation.
+   * Returns whether a reader may have rejected the replica as too stale before the latest
+   * confirmation.
    *
    * @param previousNanos the result of {@link #confirm}
-   * @param nowNanos the current time; it must be read after {@link #confirm} returns, so that it is not earlier than the time that any such reader used
+   * @param nowNanos the current time; it must be read after {@link #confirm} returns, so that it is
+   *     not earlier than the time that any such reader used
    */
   boolean wasTooStale(long previousNanos, long nowNanos) {
     return ageMs(previousNanos, nowNanos) > maxStalenessMs;

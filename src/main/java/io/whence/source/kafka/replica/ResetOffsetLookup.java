@@ -8,7 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Finds the offset at which a replica restarts after an out-of-range fetch. The offset is chosen by the source's {@code start} setting, as it is for a new replica. At most one request is in flight at a time. Thread-safe.
+ * Finds the offset at which a replica restarts after an out-of-range fetch. The offset is chosen by
+ * the source's {@code start} setting, as it is for a new replica. At most one request is in flight
+ * at a time. Thread-safe.
  */
 public final class ResetOffsetLookup {
   private final StartOffsets startOffsets;
@@ -25,9 +27,11 @@ public final class ResetOffsetLookup {
   }
 
   /**
-   * Looks up the reset offset. If the lookup fails, it is retried after the next out-of-range fetch.
+   * Looks up the reset offset. If the lookup fails, it is retried after the next out-of-range
+   * fetch.
    *
-   * @param onResult is called with the reset offset before the fetcher is notified of the new position
+   * @param onResult is called with the reset offset before the fetcher is notified of the new
+   *     position
    */
   void lookUp(FollowedPartition partition, Consumer<StartPosition> onResult) {
     if (!inFlight.compareAndSet(false, true)) {

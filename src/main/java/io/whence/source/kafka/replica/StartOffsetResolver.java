@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * request first. Thread-safe.
  *
  * <p>Invariants: no ListOffsets request is sent for a partition without a leader, each partition
- * has at most one lookup in flight, and a failed lookup is not retried until the next call to {@link #lookUpOffsets}.
+ * has at most one lookup in flight, and a failed lookup is not retried until the next call to
+ * {@link #lookUpOffsets}.
  */
 public final class StartOffsetResolver implements Follower {
   private final Leaders leaders;
@@ -68,7 +69,9 @@ public final class StartOffsetResolver implements Follower {
     fetchers.unfollow(partition);
   }
 
-  /** Discards the partitions that are waiting for a start offset, so that they are never fetched. */
+  /**
+   * Discards the partitions that are waiting for a start offset, so that they are never fetched.
+   */
   public synchronized void close() {
     waiting.clear();
   }
@@ -85,7 +88,7 @@ public final class StartOffsetResolver implements Follower {
       return;
     }
     Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds =
-        leaders.nodes(
+        leaders.leaderIds(
             batch.stream().map(each -> each.partition().topic()).collect(Collectors.toSet()));
     StartOffsets.whenAllDone(leaderIds.values())
         .thenRun(() -> groupByLeader(batch, leaderIds))
@@ -97,9 +100,13 @@ public final class StartOffsetResolver implements Follower {
             });
   }
 
-  /** Makes a separate ListOffsets call for each leader, so that an unresponsive leader delays only its own partitions. */
+  /**
+   * Makes a separate ListOffsets call for each leader, so that an unresponsive leader delays only
+   * its own partitions.
+   */
   private void groupByLeader(
-      List<FollowedPartition> batch, Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds) {
+      List<FollowedPartition> batch,
+      Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds) {
     Map<Integer, List<FollowedPartition>> partitionsByLeader = new HashMap<>();
     for (FollowedPartition partition : batch) {
       TopicPartition topicPartition = partition.partition();
@@ -107,9 +114,13 @@ public final class StartOffsetResolver implements Follower {
           Objects.requireNonNull(leaderIds.get(topicPartition.topic()));
       topicLeaders.whenComplete(
           (leaderByPartition, failure) -> {
-            Integer leaderId = failure == null ? leaderByPartition.get(topicPartition.partition()) : null;
+            Integer leaderId =
+                failure == null ? leaderByPartition.get(topicPartition.partition()) : null;
             if (leaderId == null) {
-              complete(partition, null, failure == null ? new NoLeaderException(topicPartition) : failure);
+              complete(
+                  partition,
+                  null,
+                  failure == null ? new NoLeaderException(topicPartition) : failure);
             } else {
               partitionsByLeader.computeIfAbsent(leaderId, any -> new ArrayList<>()).add(partition);
             }

@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Resolves a {@link StartPoint}, the configured position at which replication starts, to an offset for each partition. Thread-safe. */
+/**
+ * Resolves a {@link StartPoint}, the configured position at which replication starts, to an offset
+ * for each partition. Thread-safe.
+ */
 public final class StartOffsets {
   private final Leaders leaders;
   private final StartPoint point;
@@ -31,7 +34,8 @@ public final class StartOffsets {
   /**
    * The first offset of a replica.
    *
-   * @param timestampBoundMs an exclusive upper bound on the timestamps of the records below {@code offset}, if known
+   * @param timestampBoundMs an exclusive upper bound on the timestamps of the records below {@code
+   *     offset}, if known
    */
   record StartPosition(long offset, OptionalLong timestampBoundMs) {}
 
@@ -39,7 +43,10 @@ public final class StartOffsets {
     return point instanceof StartPoint.Earliest;
   }
 
-  /** Looks up the start offsets of partitions. Partitions with the same leader share a ListOffsets request. */
+  /**
+   * Looks up the start offsets of partitions. Partitions with the same leader share a ListOffsets
+   * request.
+   */
   Map<TopicPartition, CompletableFuture<StartPosition>> of(Collection<TopicPartition> partitions) {
     if (point instanceof StartPoint.Ago ago) {
       return startPositionsSince(

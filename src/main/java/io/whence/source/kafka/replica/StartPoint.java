@@ -3,7 +3,8 @@ package io.whence.source.kafka.replica;
 import java.time.Duration;
 
 /**
- * The position at which replication starts, for partitions that already existed when this server first loaded the cluster's topic list.
+ * The position at which replication starts, for partitions that already existed when this server
+ * first loaded the cluster's topic list.
  */
 public sealed interface StartPoint {
   /** Starts at the log start. */
@@ -13,7 +14,8 @@ public sealed interface StartPoint {
   record Latest() implements StartPoint {}
 
   /**
-   * Delays replication until queries need a local index of the topic. Replication then starts at the log end, and older records are backfilled as far back as the queried timestamps.
+   * Delays replication until queries need a local index of the topic. Replication then starts at
+   * the log end, and older records are backfilled as far back as the queried timestamps.
    */
   record OnDemand() implements StartPoint {}
 
@@ -26,7 +28,8 @@ public sealed interface StartPoint {
   }
 
   /**
-   * Starts at the first record whose timestamp is no more than {@code span} before the current time. Starts at the log end if there is no such record.
+   * Starts at the first record whose timestamp is no more than {@code span} before the current
+   * time. Starts at the log end if there is no such record.
    */
   record Ago(Duration span) implements StartPoint {
     public Ago {

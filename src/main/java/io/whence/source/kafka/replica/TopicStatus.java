@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class TopicStatus {
   /**
    * Metadata changes reach the brokers at different times. A topic that was reported as deleted or
-   * recreated therefore becomes valid again only if Kafka returns the original topic ID at least this long after the last such report.
+   * recreated therefore becomes valid again only if Kafka returns the original topic ID at least
+   * this long after the last such report.
    */
   private static final long PROPAGATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -38,12 +39,18 @@ public final class TopicStatus {
     return nowNanos - discoveredNanos < PROPAGATION_NANOS;
   }
 
-  /** Returns the error that requests must fail with because the topic was deleted or recreated, or null if the topic is still valid. */
+  /**
+   * Returns the error that requests must fail with because the topic was deleted or recreated, or
+   * null if the topic is still valid.
+   */
   public @Nullable WhenceException invalidation() {
     return invalidation;
   }
 
-  /** Records that a metadata request sent at {@code sentNanos} returned an unchanged topic ID and partition count. */
+  /**
+   * Records that a metadata request sent at {@code sentNanos} returned an unchanged topic ID and
+   * partition count.
+   */
   public synchronized void confirm(long sentNanos) {
     if (sentNanos - reportedNanos > 0) {
       reportedNanos = sentNanos;

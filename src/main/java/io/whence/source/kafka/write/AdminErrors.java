@@ -43,7 +43,9 @@ final class AdminErrors {
   }
 
   /**
-   * If the broker's message mentions one of the topic settings in {@code config}, returns a copy of the error whose {@code field} and {@code value} details identify that setting. Otherwise returns the error unchanged.
+   * If the broker's message mentions one of the topic settings in {@code config}, returns a copy of
+   * the error whose {@code field} and {@code value} details identify that setting. Otherwise
+   * returns the error unchanged.
    */
   static WhenceException withSetting(WhenceException error, Map<String, String> config) {
     return config.entrySet().stream()

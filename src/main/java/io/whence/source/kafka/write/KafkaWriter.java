@@ -35,11 +35,15 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
  */
 public final class KafkaWriter implements SourceWriter, AutoCloseable {
   /**
-   * The timeout of a write, as a multiple of the request timeout. With the default settings, the resulting timeout is longer than a leader election takes.
+   * The timeout of a write, as a multiple of the request timeout. With the default settings, the
+   * resulting timeout is longer than a leader election takes.
    */
-  public static final int ATTEMPTS = 3;
+  public static final int WRITE_TIMEOUT_MULTIPLIER = 3;
 
-  /** The name prefix of Kafka's internal topics. The topic in which a Whence cluster stores its shared state has the same prefix. */
+  /**
+   * The name prefix of Kafka's internal topics. The topic in which a Whence cluster stores its
+   * shared state has the same prefix.
+   */
   private static final String INTERNAL_PREFIX = "__";
 
   private final String source;
@@ -83,11 +87,11 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
     }
     try (KafkaWait unused = KafkaWait.begin()) {
       try {
-        return publish(admin.create(topic, partitionCount, config));
+        return startServing(admin.create(topic, partitionCount, config));
       } catch (TopicExistsException e) {
         // The client may ignore this error and use the topic immediately, so make the existing
         // topic visible to lookups first.
-        TopicInfo existing = publish(admin.describe(topic));
+        TopicInfo existing = startServing(admin.describe(topic));
         throw WhenceException.of(
             ErrorReason.TOPIC_EXISTS,
             "topic '" + topic + "' already exists; delete it first, or choose another name",
@@ -101,7 +105,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
     }
   }
 
-  private TopicInfo publish(TopicInfo topic) {
+  private TopicInfo startServing(TopicInfo topic) {
     admin.awaitLeaders(topic);
     topics.created(topic.name(), topic.topicId().orElseThrow(), topic.partitionCount());
     return topic;
@@ -121,7 +125,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           topic.id());
     }
     try (KafkaWait unused = KafkaWait.begin()) {
-      requireCurrent(topic);
+      requireNotRecreated(topic);
       try {
         admin.delete(name, topic.id());
       } catch (UnknownTopicIdException e) {
@@ -170,7 +174,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           FollowedTopic topic = requireWritable(trim.partition().topic());
           topic.identify(trim.partition().partition());
           if (!verifiedTopics.contains(topic.name())) {
-            requireCurrent(topic);
+            requireNotRecreated(topic);
             verifiedTopics.add(topic.name());
           }
           results.add(batch.add(trim));
@@ -187,7 +191,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
    * Fails if the topic was recreated. DeleteRecords identifies a topic by name, so it would
    * otherwise apply offsets of the old topic to the new one.
    */
-  private void requireCurrent(FollowedTopic topic) {
+  private void requireNotRecreated(FollowedTopic topic) {
     TopicId current;
     try {
       current = admin.currentId(topic.name()).orElse(topic.id());

@@ -85,7 +85,10 @@ final class TopicAdmin {
     return new TopicInfo(name, TopicIds.of(topic), topic.partitions().size(), Map.of());
   }
 
-  /** Returns the topic settings that affect appends (cleanup policy, retention, timestamps and maximum message size), including the brokers' defaults. */
+  /**
+   * Returns the topic settings that affect appends (cleanup policy, retention, timestamps and
+   * maximum message size), including the brokers' defaults.
+   */
   Map<String, String> appendSettings(String name) {
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
     Map<String, String> settings = new HashMap<>();
@@ -115,7 +118,10 @@ final class TopicAdmin {
     }
   }
 
-  /** Waits until the leader of every partition has opened its log. The controller responds to CreateTopics before that happens. */
+  /**
+   * Waits until the leader of every partition has opened its log. The controller responds to
+   * CreateTopics before that happens.
+   */
   void awaitLeaders(TopicInfo topic) {
     Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
     for (int number = 0; number < topic.partitionCount(); number++) {
@@ -142,8 +148,9 @@ final class TopicAdmin {
   }
 
   /**
-   * Sends one DeleteRecords call for several trims. A trim deletes a partition's records before an offset, and each trim must be for a different partition. The returned function waits for
-   * a trim's result and returns the new log start offset.
+   * Sends one DeleteRecords call for several trims. A trim deletes a partition's records before an
+   * offset, and each trim must be for a different partition. The returned function waits for a
+   * trim's result and returns the new log start offset.
    */
   ToLongFunction<SourceWriter.Trim> deleteRecords(List<SourceWriter.Trim> trims) {
     Map<TopicPartition, RecordsToDelete> request = new HashMap<>();

@@ -8,12 +8,15 @@ import java.util.Optional;
 public interface TopicCatalog {
   Optional<FollowedTopic> find(String name);
 
-  /** Returns a topic. If this node does not serve the topic, throws the same error as a timestamp lookup on it would. */
+  /**
+   * Returns a topic. If this node does not serve the topic, throws the same error as a timestamp
+   * lookup on it would.
+   */
   FollowedTopic require(String name);
 
   /**
-   * Returns the reason why this server's configuration excludes a topic from being served, or empty if the topic is not excluded. The topic need
-   * not exist.
+   * Returns the reason why this server's configuration excludes a topic from being served, or empty
+   * if the topic is not excluded. The topic need not exist.
    */
   Optional<String> exclusionCause(String name);
 

@@ -15,8 +15,8 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
  * Combines the trims (deletions of the records before an offset) of one client call into as few
- * DeleteRecords requests as possible, because each request has to wait until the follower brokers have also deleted the records. Not
- * thread-safe.
+ * DeleteRecords requests as possible, because each request has to wait until the follower brokers
+ * have also deleted the records. Not thread-safe.
  */
 final class TrimBatch {
   private final String source;
@@ -31,7 +31,8 @@ final class TrimBatch {
   }
 
   /**
-   * Adds a trim, and returns a future for the partition's new log start offset. {@link #flush} completes the future.
+   * Adds a trim, and returns a future for the partition's new log start offset. {@link #flush}
+   * completes the future.
    */
   CompletableFuture<Long> add(SourceWriter.Trim trim) {
     if (pending.containsKey(trim.partition())) {

@@ -69,7 +69,7 @@ class ExpeditedFetchTest {
             FetchLimits.DEFAULT,
             task -> threads.next().newThread(task),
             events);
-    cluster.addBarrier(() -> fetcher.delivered().toCompletableFuture().join());
+    cluster.addBarrier(() -> fetcher.whenDelivered().toCompletableFuture().join());
     fetcher.follow(feed);
     IntStream.range(1, PARTITIONS)
         .forEach(number -> fetcher.follow(new RecordingFeed("t", number, id)));

@@ -51,7 +51,7 @@ class FeedHandleTest {
   }
 
   private void deliver(int generation, Runnable action) {
-    worker.submit(handle.delivery(generation, f -> action.run())::run);
+    worker.submit(handle.deliveryTask(generation, f -> action.run())::run);
   }
 
   private void runAll() throws Exception {
@@ -95,7 +95,7 @@ class FeedHandleTest {
     KafkaFault last = new KafkaFault(ErrorReason.NOT_AUTHORIZED, "last");
 
     handle.failed(first);
-    worker.submit(handle.delivery(0, f -> f.unchanged(BOUNDS))::run);
+    worker.submit(handle.deliveryTask(0, f -> f.unchanged(BOUNDS))::run);
     handle.failed(last);
     runAll();
 
@@ -108,7 +108,7 @@ class FeedHandleTest {
     for (int i = 0; i < 10_000; i++) {
       handle.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "before " + i));
     }
-    worker.submit(handle.delivery(0, f -> f.unchanged(BOUNDS))::run);
+    worker.submit(handle.deliveryTask(0, f -> f.unchanged(BOUNDS))::run);
     for (int i = 0; i < 10_000; i++) {
       handle.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "after " + i));
     }
@@ -125,7 +125,8 @@ class FeedHandleTest {
   }
 
   @Test
-  void callbackThrowsUnexpectedException_reportsInternalErrorAndWorkerThreadContinues() throws Exception {
+  void callbackThrowsUnexpectedException_reportsInternalErrorAndWorkerThreadContinues()
+      throws Exception {
     deliver(
         1,
         () -> {

@@ -36,7 +36,7 @@ class FetchBudgetTest {
   }
 
   private static FetchLimits limits(String key, String value, int timeoutSeconds) {
-    return FetchLimits.configured(
+    return FetchLimits.fromClientSettings(
         Map.of("bootstrap.servers", "127.0.0.1:1", key, value), Duration.ofSeconds(timeoutSeconds));
   }
 }

@@ -65,7 +65,7 @@ class FetchResponseReaderTest {
   @BeforeEach
   void follow() {
     state = new PartitionFetchState(new FeedHandle(feed, worker, new ImmediateListener()), context);
-    state.feed().position(state.markPositionRequested()).run();
+    state.feed().positionTask(state.markPositionRequested()).run();
   }
 
   @AfterEach
@@ -119,7 +119,7 @@ class FetchResponseReaderTest {
   }
 
   private long backoffAfter(RuntimeException failure) {
-    state.feed().position(state.markPositionRequested()).run();
+    state.feed().positionTask(state.markPositionRequested()).run();
     feed.onRecords(
         any -> {
           throw failure;
@@ -157,7 +157,7 @@ class FetchResponseReaderTest {
   void responseArrivesAfterPositionReset_dropsRecordsButCachesLogOffsets() {
     RequestedPartition outdatedRequest = state.toRequestedPartition();
     state.invalidatePosition();
-    state.feed().position(state.markPositionRequested()).run();
+    state.feed().positionTask(state.markPositionRequested()).run();
 
     reader.read(outdatedRequest, data(Errors.NONE).setRecords(records(4)));
     reader.read(outdatedRequest, data(Errors.TOPIC_AUTHORIZATION_FAILED));
@@ -205,7 +205,7 @@ class FetchResponseReaderTest {
         data(Errors.NOT_LEADER_OR_FOLLOWER)
             .setCurrentLeader(new LeaderIdAndEpoch().setLeaderId(2).setLeaderEpoch(9));
     reader.read(state.toRequestedPartition(), moved);
-    assertThat(reader.movedLeaders()).containsOnlyKeys(state.partition());
+    assertThat(reader.newLeaders()).containsOnlyKeys(state.partition());
     assertThat(reader.needsMetadata()).isFalse();
     assertThat(state.nextFetchInMs(NOW_MS)).isZero();
 
@@ -261,8 +261,9 @@ class FetchResponseReaderTest {
     assertThat(state.isStalled()).isFalse();
   }
 
-  private BrokerFetches redirectToFollower() {
-    BrokerFetches follower = new BrokerFetches(context, null, new Node(2, "127.0.0.1", 1), null);
+  private BrokerFetchSession redirectToFollower() {
+    BrokerFetchSession follower =
+        new BrokerFetchSession(context, null, new Node(2, "127.0.0.1", 1), null);
     reader.read(state.toRequestedPartition(), data(Errors.NONE).setPreferredReadReplica(2));
     assertThat(reader.deliveries()).as("deliveries after a redirect").isEmpty();
     state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS);
@@ -271,7 +272,7 @@ class FetchResponseReaderTest {
 
   @Test
   void recordsFetchedFromFollower_areDeliveredWithLeadersHighWatermark() {
-    BrokerFetches follower = redirectToFollower();
+    BrokerFetchSession follower = redirectToFollower();
     FetchResponseReader followerReader =
         new FetchResponseReader("broker 2", new HashMap<>(), 99, NOW_MS);
     followerReader.read(
@@ -292,7 +293,7 @@ class FetchResponseReaderTest {
 
   @Test
   void unresponsiveFollower_isAbandonedAfterFetchTimeout() {
-    BrokerFetches follower = redirectToFollower();
+    BrokerFetchSession follower = redirectToFollower();
     RequestedPartition requested = state.toRequestedPartition(follower);
     state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 5_000);
     assertThat(requested.isCurrent()).isTrue();

@@ -46,7 +46,7 @@ class ReplicaFetcherTest {
     fetcher =
         ReplicaFetcher.start(
             "test", clients, FetchLimits.DEFAULT, task -> threads.next().newThread(task), events);
-    cluster.addBarrier(() -> fetcher.delivered().toCompletableFuture().join());
+    cluster.addBarrier(() -> fetcher.whenDelivered().toCompletableFuture().join());
     Stream.of(feeds).forEach(fetcher::follow);
   }
 

@@ -41,7 +41,7 @@ class LeaderClientTest {
   private CompletableFuture<Long> queueEnd(int partition) {
     return client
         .listOffset(target(partition), Brokers.LATEST, TIMEOUT)
-        .thenApply(Brokers.Listed::offset);
+        .thenApply(Brokers.ListedOffset::offset);
   }
 
   private CompletableFuture<Long> end(int partition) {

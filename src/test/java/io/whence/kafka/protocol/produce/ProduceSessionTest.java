@@ -17,7 +17,7 @@ class ProduceSessionTest {
   void batchesOfTopicsWithoutIds_areGroupedByTopicName() {
     PartitionQueue a = queue("a", 0);
     PartitionQueue b = queue("b", 1);
-    assertThat(ProduceSession.takeBatches(Map.of(a.partition(), a, b.partition(), b)))
+    assertThat(ProduceSession.prepareTopicData(Map.of(a.partition(), a, b.partition(), b)))
         .map(
             topic ->
                 topic.name() + topic.partitionData().stream().map(data -> data.index()).toList())
@@ -29,7 +29,7 @@ class ProduceSessionTest {
         new PendingBatch.Target(
             "kafka", TopicId.placeholder(topic), new TopicPartition(topic, partition));
     var bytes =
-        RecordBatchBuilder.createTime(
+        RecordBatchBuilder.buildWithCreateTime(
             List.of(new SourceRecord(1, null, null, List.of())), CompressionCodec.NONE, 0);
     PartitionQueue queue = new PartitionQueue(target);
     queue.add(new PendingBatch(target, List.of(1L), bytes, 0, new CompletableFuture<>()));

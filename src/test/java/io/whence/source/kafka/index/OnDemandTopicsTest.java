@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.model.TopicId;
 import io.whence.source.OnDemandIndex.Notice;
-import io.whence.source.kafka.index.TopicDemand.Stored;
+import io.whence.source.kafka.index.TopicDemand.StoredDemand;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.StartPoint;
@@ -70,7 +70,7 @@ class OnDemandTopicsTest {
     }
 
     @Override
-    public void index(String name, BooleanSupplier closed) {
+    public void updateReplicas(String name, BooleanSupplier closed) {
       FollowedTopic topic = all.get(name);
       opened.put(name, Math.min(topic.count(), demand.partitionCount(name, topic.id())));
     }
@@ -91,7 +91,7 @@ class OnDemandTopicsTest {
             () -> Instant.ofEpochMilli(nowMs));
     onDemand = new OnDemandTopics("prod", demand, topics, Duration.ZERO, () -> {});
     onDemand.restore();
-    topics.all.keySet().forEach(name -> topics.index(name, () -> false));
+    topics.all.keySet().forEach(name -> topics.updateReplicas(name, () -> false));
   }
 
   private void update() {
@@ -117,13 +117,14 @@ class OnDemandTopicsTest {
 
     assertThat(topics.opened).containsEntry("small", 6);
     assertThat(topics.opened.values().stream().mapToInt(count -> count).sum())
-        .isBetween(StartPacer.BURST, 999);
+        .isBetween(StartPacer.MAX_BURST, 999);
   }
 
   @Test
-  void indexExpiredWhileServerWasDown_isDeletedThenRebuiltOnNextLocalOnlyQuery() throws IOException {
+  void indexExpiredWhileServerWasDown_isDeletedThenRebuiltOnNextLocalOnlyQuery()
+      throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
-    demand.files().write(topic.id(), new Stored(FROM_MS, false, nowMs - DAY_MS, 0));
+    demand.files().write(topic.id(), new StoredDemand(FROM_MS, false, nowMs - DAY_MS, 0));
 
     restart();
     assertThat(topics.opened).containsEntry("orders", 0);
@@ -152,9 +153,9 @@ class OnDemandTopicsTest {
   @Test
   void topicThatReachedItsBackfillByteLimit_remainsAtTheLimitAfterRestart() throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
-    demand.files().write(topic.id(), new Stored(FROM_MS, false, nowMs, 4L << 30));
+    demand.files().write(topic.id(), new StoredDemand(FROM_MS, false, nowMs, 4L << 30));
     restart();
-    assertThat(demand.isCapped(topic.id())).isTrue();
+    assertThat(demand.isBackfillLimitReached(topic.id())).isTrue();
   }
 
   @Test
@@ -192,8 +193,8 @@ class OnDemandTopicsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void manuallyIndexedTopicIsRecreated_newTopicIsIndexedUntilTheIndexIsDropped(boolean duringDowntime)
-      throws IOException {
+  void manuallyIndexedTopicIsRecreated_newTopicIsIndexedUntilTheIndexIsDropped(
+      boolean duringDowntime) throws IOException {
     onDemand.start(topics.add("orders", 3), FROM_MS);
 
     FollowedTopic recreated = topics.add("orders", 5);
@@ -216,7 +217,8 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void indexStateReceivedFromAnotherNode_preservesThePinnedFlag(@TempDir Path other) throws IOException {
+  void indexStateReceivedFromAnotherNode_preservesThePinnedFlag(@TempDir Path other)
+      throws IOException {
     FollowedTopic pinned = topics.add("pinned", 1);
     FollowedTopic queried = topics.add("queried", 1);
     onDemand.start(pinned, 0);

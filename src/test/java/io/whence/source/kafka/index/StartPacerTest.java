@@ -9,10 +9,10 @@ class StartPacerTest {
   @Test
   void indexingThousandsOfPartitions_startsAnInitialBurstThenContinuesAtAFixedRate() {
     StartPacer pacer = new StartPacer(0);
-    assertThat(pacer.take(6_000, 0)).isEqualTo(256);
-    assertThat(pacer.take(6_000, 0)).isZero();
-    assertThat(pacer.take(5, Duration.ofSeconds(1).toNanos())).isEqualTo(5);
-    assertThat(pacer.take(6_000, Duration.ofSeconds(1).toNanos())).isEqualTo(15);
-    assertThat(pacer.take(6_000, Duration.ofDays(1).toNanos())).isEqualTo(256);
+    assertThat(pacer.acquire(6_000, 0)).isEqualTo(256);
+    assertThat(pacer.acquire(6_000, 0)).isZero();
+    assertThat(pacer.acquire(5, Duration.ofSeconds(1).toNanos())).isEqualTo(5);
+    assertThat(pacer.acquire(6_000, Duration.ofSeconds(1).toNanos())).isEqualTo(15);
+    assertThat(pacer.acquire(6_000, Duration.ofDays(1).toNanos())).isEqualTo(256);
   }
 }

@@ -57,7 +57,10 @@ class CatchUpTest {
   private Optional<ErrorReason> failure() {
     CatchUp catchUp =
         new CatchUp(
-            batches -> batches.forEach(LogEndBatch::decline), leaders, TestPartitions.LIMIT, wait);
+            batches -> batches.forEach(LogEndBatch::passToFallback),
+            leaders,
+            TestPartitions.LIMIT,
+            wait);
     catchUp.add(partition);
     Map<Integer, ErrorReason> failures = new TreeMap<>();
     catchUp
@@ -139,7 +142,10 @@ class CatchUpTest {
     leaders.log(lagging).add(40);
     CatchUp catchUp =
         new CatchUp(
-            batches -> batches.forEach(LogEndBatch::decline), leaders, TestPartitions.LIMIT, wait);
+            batches -> batches.forEach(LogEndBatch::passToFallback),
+            leaders,
+            TestPartitions.LIMIT,
+            wait);
 
     catchUp.add(
         new FollowedTopic("cluster", "t", TestPartitions.id("t"), 3, List.of(partition, replica)),

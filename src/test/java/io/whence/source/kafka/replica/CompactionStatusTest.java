@@ -46,14 +46,16 @@ class CompactionStatusTest {
   }
 
   @Test
-  void newCompactedReplica_timeSinceCompactionCheckIsMeasuredFromReplicaCreation() throws IOException {
+  void newCompactedReplica_timeSinceCompactionCheckIsMeasuredFromReplicaCreation()
+      throws IOException {
     assertThat(status.ageMs(at(0))).isEqualTo(NOT_COMPACTED);
     status.markPolicyCompacted();
     assertThat(status.ageMs(at(3_600))).isBetween(3_000_000L, 3_600_000L);
   }
 
   @Test
-  void compactionEnabledLater_timeSinceCheckIsMeasuredFromWhenTopicWasLastUncompacted() throws IOException {
+  void compactionEnabledLater_timeSinceCheckIsMeasuredFromWhenTopicWasLastUncompacted()
+      throws IOException {
     status.markPolicyNotCompacted(at(10));
     status.markPolicyCompacted();
     assertThat(status.ageMs(at(40))).isEqualTo(30_000);
@@ -76,8 +78,7 @@ class CompactionStatusTest {
   }
 
   @Test
-  void olderRecordsPrepended_compactionCheckCountsOnlyIfItCoversThem()
-      throws IOException {
+  void olderRecordsPrepended_compactionCheckCountsOnlyIfItCoversThem() throws IOException {
     status.markPolicyCompacted();
     status.recordCheck(at(20), 1);
     backfill(at(10));

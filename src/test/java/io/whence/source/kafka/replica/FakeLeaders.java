@@ -136,7 +136,8 @@ public final class FakeLeaders implements Leaders {
   }
 
   @Override
-  public Map<String, CompletableFuture<Map<Integer, Integer>>> nodes(Collection<String> topics) {
+  public Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds(
+      Collection<String> topics) {
     Map<String, CompletableFuture<Map<Integer, Integer>>> nodes = new HashMap<>();
     for (String topic : topics) {
       Map<Integer, Integer> leaders = new HashMap<>();
@@ -151,7 +152,7 @@ public final class FakeLeaders implements Leaders {
   }
 
   @Override
-  public Map<String, CompletableFuture<TopicId>> ids(Collection<String> topics) {
+  public Map<String, CompletableFuture<TopicId>> topicIds(Collection<String> topics) {
     Map<String, CompletableFuture<TopicId>> ids = new HashMap<>();
     for (String topic : topics) {
       TopicId id =

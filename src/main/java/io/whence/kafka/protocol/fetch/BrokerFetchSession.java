@@ -1,0 +1,415 @@
+package io.whence.kafka.protocol.fetch;
+
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.BrokerClient;
+import io.whence.kafka.protocol.fetch.PartitionFetchState.RequestedPartition;
+import io.whence.model.ErrorReason;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.clients.FetchSessionHandler;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Fetch session with one broker, for the partitions that the broker leads or serves as a {@link
+ * ReadReplica}. At most one request is in flight, and no request is sent while two responses are
+ * still waiting to be processed by the worker thread. Confined to the I/O thread.
+ *
+ * <p>After a small response, the next Fetch is delayed briefly. If a client's offset lookup needs a
+ * partition's latest records during that delay, an <i>expedited</i> Fetch is sent immediately. An
+ * expedited Fetch is a sessionless request that includes only the partitions that such lookups
+ * need.
+ */
+final class BrokerFetchSession {
+  private static final long NO_TIMEOUT_MS = Long.MAX_VALUE;
+  private static final long CONNECT_POLL_MS = 20;
+  private static final long RACK_SUSPENSION_MS = 30_000;
+
+  private final FetcherContext context;
+  private final BrokerClient client;
+  private final LogContext logContext;
+  private final FetchSessionHandler session;
+  private final FetchBudget budget;
+  private final FetchPacer pacer = new FetchPacer();
+  private final List<PartitionFetchState> partitions = new ArrayList<>();
+  private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
+  private final Function<Node, BrokerFetchSession> sessionForBroker;
+  private Node node;
+  private long rackSuspendedUntilMs;
+  private @Nullable InFlightFetch inFlight;
+  private int pendingDeliveries;
+  private int firstPartitionIndex;
+  private long notBeforeMs;
+  private long pausedUntilMs;
+  private boolean expediteRequested;
+  private int failures;
+  private int loginFailures;
+  private boolean connectionFailureHandled;
+  private boolean sessionClosed;
+
+  /**
+   * A Fetch request in flight. An expedited request has its own {@code handler}; other requests
+   * share the handler of the session.
+   */
+  private record InFlightFetch(
+      FetchSessionHandler handler,
+      Map<TopicPartition, RequestedPartition> requestedPartitions,
+      long sentNanos) {}
+
+  BrokerFetchSession(
+      FetcherContext context,
+      BrokerClient client,
+      Node node,
+      Function<Node, BrokerFetchSession> sessionForBroker) {
+    this.sessionForBroker = sessionForBroker;
+    this.context = context;
+    this.client = client;
+    this.node = node;
+    budget = new FetchBudget(context.limits());
+    logContext = new LogContext("[" + context.name() + ", broker " + node.id() + "] ");
+    session = new FetchSessionHandler(logContext, node.id());
+  }
+
+  void add(PartitionFetchState state) {
+    partitions.add(state);
+  }
+
+  void remove(PartitionFetchState state) {
+    partitions.remove(state);
+  }
+
+  /** Updates the broker's address from new metadata. */
+  void updateAddress(Node address) {
+    node = address;
+  }
+
+  /** Sends a Fetch if one is due, and returns the milliseconds until the next check. */
+  long fetch(long nowMs) {
+    if (inFlight != null || pendingDeliveries > 1) {
+      return NO_TIMEOUT_MS;
+    }
+    if (nowMs < notBeforeMs) {
+      return notBeforeMs - nowMs;
+    }
+    if (nowMs < pausedUntilMs) {
+      if (expediteRequested) {
+        expedite(nowMs);
+      }
+      return pausedUntilMs - nowMs;
+    }
+    long waitMs = nextDueMs(nowMs);
+    if (waitMs > 0) {
+      return waitMs;
+    }
+    if (connect(nowMs)) {
+      send(nowMs);
+      return NO_TIMEOUT_MS;
+    }
+    // Check again soon, because the connection attempt may be held up by a slow metadata update.
+    long delay = Math.min(CONNECT_POLL_MS, client.delayMs(node));
+    return Math.max(delay, notBeforeMs - nowMs);
+  }
+
+  private long nextDueMs(long nowMs) {
+    long waitMs = NO_TIMEOUT_MS;
+    for (PartitionFetchState state : partitions) {
+      waitMs = Math.min(waitMs, dueInMs(state, nowMs));
+    }
+    return waitMs;
+  }
+
+  private long dueInMs(PartitionFetchState state, long nowMs) {
+    long pauseMs = Math.max(pacer.pauseMs(state, nowMs), state.leaderPollInMs(this, nowMs));
+    return Math.max(state.nextFetchInMs(nowMs), pauseMs);
+  }
+
+  boolean isPaused(PartitionFetchState state, long nowMs) {
+    return pacer.pauseMs(state, nowMs) > 0;
+  }
+
+  /**
+   * Omits {@code client.rack} from requests for a while, so that this broker serves the partitions
+   * that it leads instead of redirecting to a follower.
+   */
+  void suspendRack(long nowMs) {
+    rackSuspendedUntilMs = nowMs + RACK_SUSPENSION_MS;
+  }
+
+  private void redirect(FetchResponseReader.Redirect redirect, long nowMs) {
+    Node follower = client.metadata().fetch().nodeById(redirect.brokerId());
+    if (follower == null || follower.id() == node.id()) {
+      suspendRack(nowMs);
+    } else if (redirect.partition().isLedBy(this)) {
+      redirect.partition().redirect(sessionForBroker.apply(follower), redirect.bounds(), nowMs);
+    }
+  }
+
+  private boolean connect(long nowMs) {
+    if (client.hasFailed(node) && !connectionFailureHandled) {
+      connectionFailureHandled = true;
+      handleConnectionFailure(nowMs);
+      if (nowMs < notBeforeMs) {
+        return false;
+      }
+    }
+    boolean ready = client.ready(node);
+    if (!client.hasFailed(node)) {
+      connectionFailureHandled = false;
+    }
+    return ready;
+  }
+
+  private void handleConnectionFailure(long nowMs) {
+    Optional<AuthenticationException> rejection = client.loginFailure(node);
+    if (rejection.isPresent()) {
+      loginRejected(rejection.get(), nowMs);
+    } else {
+      fail(ErrorReason.LEADER_UNAVAILABLE, brokerName() + " is unreachable");
+    }
+  }
+
+  private void loginRejected(AuthenticationException rejection, long nowMs) {
+    notBeforeMs = nowMs + context.limits().backoff().loginMillis(++loginFailures);
+    fail(
+        ErrorReason.NOT_AUTHORIZED,
+        brokerName() + " failed to authenticate this server: " + rejection.getMessage());
+  }
+
+  private void fail(ErrorReason reason, String message) {
+    context.events().brokerFailed(context.name(), node.id(), message);
+    KafkaFault fault = new KafkaFault(reason, message);
+    for (PartitionFetchState state : List.copyOf(partitions)) {
+      if (state.isLedBy(this)) {
+        state.useLeader();
+        state.report(fault);
+      } else {
+        state.rejectReplica(context.nowMs());
+      }
+    }
+  }
+
+  private void send(long nowMs) {
+    Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
+    // Rotate the order. Without a session, the first partition could otherwise fill every response.
+    firstPartitionIndex = (firstPartitionIndex + 1) % partitions.size();
+    for (int i = 0; i < partitions.size(); i++) {
+      PartitionFetchState state = partitions.get((firstPartitionIndex + i) % partitions.size());
+      if (dueInMs(state, nowMs) == 0) {
+        requestedPartitions.put(state.partition(), state.toRequestedPartition(this));
+      }
+    }
+    // Partitions that are not in this request are removed from the session.
+    sessionBounds.keySet().retainAll(requestedPartitions.keySet());
+    send(session, requestedPartitions, waitMs(requestedPartitions), nowMs);
+  }
+
+  private void send(
+      FetchSessionHandler handler,
+      Map<TopicPartition, RequestedPartition> requestedPartitions,
+      int waitMs,
+      long nowMs) {
+    var builder = handler.newBuilder(requestedPartitions.size(), false);
+    int partitionBytes = context.limits().partitionMaxBytes();
+    requestedPartitions.forEach(
+        (partition, requested) ->
+            builder.add(partition, requested.state().request(requested, partitionBytes)));
+    int maxBytes = FetchPacer.maxBytes(requestedPartitions.values(), budget.maxBytes());
+    FetchRequest.Builder request =
+        FetchRequests.of(builder.build(), maxBytes, waitMs)
+            .rackId(nowMs < rackSuspendedUntilMs ? "" : context.rack());
+    if (handler != session) {
+      request.metadata(FetchMetadata.LEGACY); // The broker must not create a second session.
+    }
+    InFlightFetch fetch = new InFlightFetch(handler, requestedPartitions, context.nanos());
+    inFlight = fetch;
+    context.events().fetchSent(context.name(), node.id());
+    client.send(node, request, budget.timeoutMs(), response -> onResponse(response, fetch));
+  }
+
+  void requestExpedite() {
+    expediteRequested = true;
+  }
+
+  private void expedite(long nowMs) {
+    expediteRequested = false;
+    Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
+    for (PartitionFetchState state : partitions) {
+      if (state.shouldExpediteFetch() && dueInMs(state, nowMs) == 0) {
+        requestedPartitions.put(state.partition(), state.toRequestedPartition(this));
+      }
+    }
+    if (!requestedPartitions.isEmpty() && connect(nowMs)) {
+      send(new FetchSessionHandler(logContext, node.id()), requestedPartitions, 0, nowMs);
+    }
+  }
+
+  private int waitMs(Map<TopicPartition, RequestedPartition> requestedPartitions) {
+    if (requestedPartitions.values().stream()
+        .anyMatch(requested -> requested.state().isStalled())) {
+      return context.limits().stalledWaitMillis();
+    }
+    // Do not long-poll if a partition is new to the session: its log bounds (log start offset and
+    // high watermark) are needed immediately.
+    return sessionBounds.keySet().containsAll(requestedPartitions.keySet())
+        ? context.limits().maxWaitMillis()
+        : 0;
+  }
+
+  private void onResponse(ClientResponse response, InFlightFetch fetch) {
+    inFlight = null;
+    long nowMs = context.nowMs();
+    // Do not count this disconnect again as a failed connection.
+    connectionFailureHandled = response.wasDisconnected();
+    if (response.authenticationException() != null) {
+      fetch.handler().handleError(response.authenticationException());
+      loginRejected(response.authenticationException(), nowMs);
+    } else if (response.versionMismatch() != null) {
+      fetch.handler().handleError(response.versionMismatch());
+      notBeforeMs = nowMs + context.limits().backoff().authFailureDelay().toMillis();
+      fail(
+          ErrorReason.UNSUPPORTED,
+          brokerName() + " is too old: Whence requires Fetch v12; upgrade to Kafka 2.8 or later");
+    } else if (response.wasDisconnected()) {
+      fetch.handler().handleError(new DisconnectException());
+      disconnected(response, nowMs);
+    } else {
+      read((FetchResponse) response.responseBody(), response, fetch, nowMs);
+    }
+  }
+
+  private void disconnected(ClientResponse response, long nowMs) {
+    retryLater(nowMs);
+    // A single disconnect is not reported to the partitions. Disconnects are normal during a
+    // broker restart, when the partitions move to new leaders.
+    if (response.wasTimedOut()) {
+      fail(
+          ErrorReason.LEADER_UNAVAILABLE,
+          brokerName()
+              + " timed out (fetch timeout "
+              + budget.timeoutMs()
+              + " ms); if the link is slow, raise request-timeout");
+      budget.timedOut();
+    } else if (failures > 1) {
+      fail(ErrorReason.LEADER_UNAVAILABLE, brokerName() + " disconnected");
+    } else {
+      context.events().brokerFailed(context.name(), node.id(), brokerName() + " disconnected");
+    }
+  }
+
+  private void retryLater(long nowMs) {
+    failures++;
+    notBeforeMs = nowMs + context.limits().backoff().millis(failures - 1);
+  }
+
+  private void read(FetchResponse body, ClientResponse response, InFlightFetch fetch, long nowMs) {
+    long receivedNanos = context.nanos();
+    short version = response.requestHeader().apiVersion();
+    if (body.throttleTimeMs() > 0) {
+      context.events().throttled(context.name(), node.id(), body.throttleTimeMs());
+      FetchPacer.throttled(fetch.requestedPartitions().values());
+    }
+    // When a byte or request quota is exceeded, the broker omits all partitions, even those that
+    // changed. The broker keeps the session and its cached log bounds, so the next unthrottled
+    // response reports the changes.
+    boolean emptyDueToQuota = body.throttleTimeMs() > 0 && body.data().responses().isEmpty();
+    if (!fetch.handler().handleResponse(body, version)
+        && !(emptyDueToQuota && body.error() == Errors.NONE)) {
+      // The session expired or is invalid. The next request starts a new one.
+      retryLater(nowMs);
+      return;
+    }
+    failures = 0;
+    loginFailures = 0;
+    boolean expedited = fetch.handler() != session;
+    FetchResponseReader reader =
+        new FetchResponseReader(
+            brokerName(), expedited ? new HashMap<>() : sessionBounds, fetch.sentNanos(), nowMs);
+    body.responseData(fetch.handler().sessionTopicNames(), version)
+        .forEach(
+            (partition, data) -> {
+              RequestedPartition requested = fetch.requestedPartitions().remove(partition);
+              if (requested != null) {
+                pacer.received(requested.state(), FetchResponse.recordsSize(data), nowMs);
+                reader.read(requested, data);
+              }
+            });
+    fetch
+        .requestedPartitions()
+        .values()
+        .forEach(emptyDueToQuota ? reader::throttled : reader::unchanged);
+    budget.received(reader.bytes(), response.requestLatencyMs());
+    long resumeMs = nowMs + context.limits().pauseMillis(reader.bytes(), partitions.size());
+    pausedUntilMs = expedited ? Math.min(pausedUntilMs, resumeMs) : resumeMs;
+    processResults(reader, body, receivedNanos - fetch.sentNanos(), nowMs);
+  }
+
+  private void processResults(
+      FetchResponseReader reader, FetchResponse body, long latencyNanos, long nowMs) {
+    // Queue the records before any step that could throw, because the fetch positions have already
+    // advanced past them.
+    deliver(reader.deliveries());
+    context
+        .events()
+        .fetchCompleted(context.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);
+    reader.redirects().forEach(redirect -> redirect(redirect, nowMs));
+    client.metadata().applyHints(reader.newLeaders(), body.data().nodeEndpoints());
+    if (reader.needsMetadata()) {
+      client.metadata().requestUpdate(false);
+    }
+  }
+
+  private void deliver(List<Runnable> deliveries) {
+    pendingDeliveries++;
+    context
+        .worker()
+        .submit(
+            () -> {
+              deliveries.forEach(Runnable::run);
+              context.inbox().post(() -> pendingDeliveries--);
+            });
+  }
+
+  /**
+   * Closes the Fetch session, to free its slot in the broker's session cache. Call this repeatedly
+   * until it returns true.
+   */
+  boolean closeSession() {
+    if (inFlight != null) {
+      return false;
+    }
+    if (sessionClosed || session.sessionId() == 0 || !client.ready(node)) {
+      return true;
+    }
+    sessionClosed = true;
+    session.notifyClose();
+    inFlight = new InFlightFetch(session, Map.of(), context.nanos());
+    client.send(
+        node,
+        FetchRequests.of(session.newBuilder().build(), budget.maxBytes(), 0),
+        budget.timeoutMs(),
+        response -> inFlight = null);
+    return false;
+  }
+
+  boolean hasRequestInFlight() {
+    return inFlight != null;
+  }
+
+  private String brokerName() {
+    return BrokerClient.describe(node);
+  }
+}
