@@ -43,9 +43,8 @@ public final class NodeKey {
     }
     fingerprint = fingerprintOf(key);
     var unused =
-        sign(
-            fingerprint); // Load the signature algorithm now, so that loading it does not block an
-                          // event loop later.
+        sign(fingerprint); // Load the signature algorithm now, so that loading it does not block an
+    // event loop later.
   }
 
   public String fingerprint() {

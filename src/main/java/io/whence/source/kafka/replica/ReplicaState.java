@@ -91,7 +91,7 @@ final class ReplicaState {
       }
       LogSnapshot newest = snapshot;
       if (truncations == truncationsBefore) {
-        // return newest;
+        return newest;
       }
       // The log was truncated concurrently and may no longer be caught up, so check again.
     }
