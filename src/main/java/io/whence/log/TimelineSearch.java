@@ -93,7 +93,7 @@ public final class TimelineSearch {
     int end = lastSegmentAtOrBefore(toMs - 1);
     for (int segmentIndex = firstSegmentAtOrAfter(fromMs); segmentIndex <= end; segmentIndex++) {
       SegmentTimeline timeline = slot(segmentIndex).timeline();
-      if (timeline == null || !timeline.isCheapWindow(fromMs, toMs)) {
+      if (timeline == null || !timeline.isCheapWindow(logStartOffset, fromMs, toMs)) {
         return false;
       }
     }

@@ -143,10 +143,12 @@ final class CombinedSearch implements RecordSearch {
   public WindowCounter count(OffsetRange range, TimeWindow window) {
     RemoteWindow prefixWindow = searchWindowInPrefix(window);
     if (scanRemainder != null && scanRemainder.countsUnknown()) {
-      return new WindowCounter(window);
+      return new WindowCounter(window, bounds().logStartOffset());
     }
     WindowCounter counts =
-        replica == null ? new WindowCounter(window) : replica.count(range, window);
+        replica == null
+            ? new WindowCounter(window, bounds().logStartOffset())
+            : replica.count(range, window);
     counts.add(
         prefixWindow.recordCount(), prefixWindow.recordCount() - prefixWindow.inWindowCount());
     return counts;

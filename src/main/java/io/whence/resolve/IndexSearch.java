@@ -203,7 +203,7 @@ final class IndexSearch implements RecordSearch {
 
   @Override
   public WindowCounter count(OffsetRange range, TimeWindow window) {
-    WindowCounter counter = new WindowCounter(window);
+    WindowCounter counter = new WindowCounter(window, bounds().logStartOffset());
     visit(range, counter);
     return counter;
   }

@@ -138,7 +138,7 @@ final class SegmentSearch implements RangeSearch {
 
   @Override
   public WindowCounter count(OffsetRange range, TimeWindow window) {
-    WindowCounter counter = new WindowCounter(window);
+    WindowCounter counter = new WindowCounter(window, log.firstOffset());
     visit(range.startOffset(), range.endOffset(), counter);
     return counter;
   }

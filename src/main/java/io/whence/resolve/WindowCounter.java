@@ -12,11 +12,17 @@ import io.whence.timeline.SegmentTimeline;
  */
 final class WindowCounter implements RangeCounter {
   private final TimeWindow window;
+  private final long logStartOffset;
   private long recordCount;
   private long outsideCount;
 
-  WindowCounter(TimeWindow window) {
+  /**
+   * Creates a counter for an offset range that contains all of the window's records at or above the
+   * log start offset.
+   */
+  WindowCounter(TimeWindow window, long logStartOffset) {
     this.window = window;
+    this.logStartOffset = logStartOffset;
   }
 
   long recordCount() {
@@ -51,8 +57,15 @@ final class WindowCounter implements RangeCounter {
     long[] insideCount = new long[1];
     long widthMs = Math.max(1, window.toMs() - window.fromMs());
     RecordTally tally = new RecordTally(window.fromMs(), window.toMs(), widthMs, insideCount);
-    timeline.tally(startOffset, endOffset, tally);
-    add(tally.recordCount(), tally.recordCount() - insideCount[0]);
+    RecordTally rangeTally = tally;
+    if (timeline.hasSortedTimestamps()) {
+      // The window has no records outside the offset range, so the faster count over the whole
+      // timeline has the same result.
+      timeline.tally(logStartOffset, Long.MAX_VALUE, tally);
+      rangeTally = new RecordTally();
+    }
+    timeline.tally(startOffset, endOffset, rangeTally);
+    add(rangeTally.recordCount(), rangeTally.recordCount() - insideCount[0]);
   }
 
   @Override

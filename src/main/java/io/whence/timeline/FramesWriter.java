@@ -68,7 +68,7 @@ final class FramesWriter {
     PartSummary unorderedSummary =
         new PartSummary(summary.firstOffset(), summary.firstMs(), summary.lastOffset(), false);
     return new RecordFrames(unorderedSummary, attributes, LongBuffer.wrap(words, 0, wordCount))
-        .withSparseStaircases();
+        .withAuxiliaryIndexes();
   }
 
   private void writeFrame() {

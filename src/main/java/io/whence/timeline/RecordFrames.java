@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The <em>staircases</em> are the running maxima and minima of the timestamps; see {@link
  * Timeline}. If the timestamps are far out of order, scanning a frame is slow, but the staircases
  * are small. In that case the staircases are stored as well, and timestamp lookups use them instead
- * of the frames.
+ * of the frames. Counting would also have to decode many frames, so it uses {@link
+ * SortedTimestamps}.
  *
  * <pre>
  * File layout:
  *   {@link Timeline.PartSummary} with type tag 2, then {@link RecordAttributes}
  *   int32  memory size of the staircases
  *   int32  word count, then for each frame its summary and its words
- *   int8   1 if the staircases follow
+ *   int8   flags: 1 if the staircases follow, plus 2 if the sorted timestamps follow after them
  * Frame summary:
  *   int64  largest timestamp
  *   int64  smallest timestamp
@@ -42,6 +43,8 @@ final class RecordFrames implements Part {
 
   private static final int FAN_OUT_LOG2 = 4;
   private static final int OVERHEAD_BYTES = 128;
+  private static final int HAS_STAIRCASES = 1;
+  private static final int HAS_SORTED_TIMESTAMPS = 2;
 
   /**
    * The staircases are stored only if the ratio of frame rows to staircase rows is at least this
@@ -52,6 +55,7 @@ final class RecordFrames implements Part {
   private final PartSummary summary;
   private final RecordAttributes attributes;
   private final @Nullable Timeline staircases;
+  private final @Nullable SortedTimestamps sorted;
 
   /**
    * Holds three sections: the summaries of all tree nodes, the start index of each frame, and the
@@ -80,6 +84,7 @@ final class RecordFrames implements Part {
     this.summary = summary;
     this.attributes = attributes;
     this.staircases = null;
+    this.sorted = null;
     frameCount = countFrames(packed);
     int level = 0;
     int nodes = frameCount;
@@ -93,16 +98,18 @@ final class RecordFrames implements Part {
     summarizeLevels();
   }
 
-  private RecordFrames(RecordFrames frames, Timeline staircases) {
+  private RecordFrames(
+      RecordFrames frames, @Nullable Timeline staircases, @Nullable SortedTimestamps sorted) {
     this.summary = frames.summary;
     this.attributes = frames.attributes;
     this.staircases = staircases;
+    this.sorted = sorted;
     this.words = frames.words;
     this.frameCount = frames.frameCount;
     this.nodeCount = frames.nodeCount;
     this.topLevel = frames.topLevel;
     this.rowCount = frames.rowCount;
-    this.staircaseBytes = staircases.sizeInBytes();
+    this.staircaseBytes = staircases == null ? frames.staircaseBytes : staircases.sizeInBytes();
   }
 
   private static int countFrames(LongBuffer packed) {
@@ -190,6 +197,10 @@ final class RecordFrames implements Part {
 
   int frameCount() {
     return frameCount;
+  }
+
+  boolean hasSortedTimestamps() {
+    return sorted != null;
   }
 
   long[] words() {
@@ -374,6 +385,32 @@ final class RecordFrames implements Part {
     return count;
   }
 
+  /**
+   * Counts the frames that {@link #firstIn} and {@link #lastIn} would decode without finding a
+   * record in {@code [fromMs, lastMs]}, up to a limit.
+   */
+  int countFramesWithoutMatch(long fromMs, long lastMs, int limit) {
+    int count = 0;
+    int frame = firstFrame(0, fromMs, lastMs);
+    while (frame >= 0 && count < limit && !hasRecordIn(frame, fromMs, lastMs)) {
+      count++;
+      frame = firstFrame(frame + 1, fromMs, lastMs);
+    }
+    frame = frame < 0 ? -1 : lastFrame(frameCount - 1, fromMs, lastMs);
+    while (frame >= 0 && count < limit && !hasRecordIn(frame, fromMs, lastMs)) {
+      count++;
+      frame = lastFrame(frame - 1, fromMs, lastMs);
+    }
+    return count;
+  }
+
+  /** Returns whether a frame that overlaps {@code [fromMs, lastMs]} has a record in that range. */
+  private boolean hasRecordIn(int frame, long fromMs, long lastMs) {
+    return minMs(frame) >= fromMs
+        || maxMs(frame) <= lastMs
+        || Frame.firstIn(words, startOfFrame(frame), 0, fromMs, lastMs) >= 0;
+  }
+
   @Override
   public void tally(long startOffset, long endOffset, RecordTally tally) {
     int from = 0;
@@ -388,7 +425,11 @@ final class RecordFrames implements Part {
         Frame.tally(words, startOfFrame(to), startOffset, endOffset, tally);
       }
     }
-    if (from < to) {
+    boolean isOneWholeGroup =
+        from == 0 && to == frameCount && frameCount <= SortedTimestamps.FRAMES_PER_GROUP;
+    if (isOneWholeGroup && sorted != null && tally.hasBuckets()) {
+      sorted.tally(0, recordCount(), tally);
+    } else if (from < to) {
       tallyFrames(topLevel, 0, 0, from, to, tally);
     }
   }
@@ -411,6 +452,8 @@ final class RecordFrames implements Part {
       }
       if (level == 0) {
         Frame.tally(words, startOfFrame(i), 0, Long.MAX_VALUE, tally);
+      } else if (covered && sorted != null && 1 << shift == SortedTimestamps.FRAMES_PER_GROUP) {
+        sorted.tally(i, counts >>> Integer.SIZE, tally);
       } else {
         tallyFrames(level - 1, levelStart + nodesOnLevel(level), i, from, to, tally);
       }
@@ -434,6 +477,16 @@ final class RecordFrames implements Part {
   @Override
   public long minMs() {
     return combine(MIN_MS, 0, nodesOnLevel(topLevel));
+  }
+
+  /** Returns a frame's smallest timestamp, or {@link Long#MAX_VALUE} if it has none. */
+  long minMs(int frame) {
+    return words[2 * nodeCount - frameCount + frame];
+  }
+
+  /** Returns a frame's largest timestamp, or {@link Long#MIN_VALUE} if it has none. */
+  long maxMs(int frame) {
+    return words[nodeCount - frameCount + frame];
   }
 
   @Override
@@ -462,12 +515,14 @@ final class RecordFrames implements Part {
   }
 
   /**
-   * Returns a copy that also stores the staircases if they are small enough (see {@link
-   * #SPARSE_RATIO}), or else this instance.
+   * Adds the staircases if they are small enough (see {@link #SPARSE_RATIO}), and the sorted
+   * timestamps if the records are far out of order.
    */
-  RecordFrames withSparseStaircases() {
-    Timeline sparse = StaircaseExtractor.extract(this, rowCount / SPARSE_RATIO);
-    return sparse == null ? this : new RecordFrames(this, sparse);
+  RecordFrames withAuxiliaryIndexes() {
+    return new RecordFrames(
+        this,
+        StaircaseExtractor.extract(this, rowCount / SPARSE_RATIO),
+        SortedTimestamps.ifFarOutOfOrder(this));
   }
 
   @Override
@@ -519,7 +574,8 @@ final class RecordFrames implements Part {
   public int sizeInBytes() {
     return OVERHEAD_BYTES
         + words.length * Long.BYTES
-        + (staircases == null ? attributes.sizeInBytes() : staircases.sizeInBytes());
+        + (staircases == null ? attributes.sizeInBytes() : staircases.sizeInBytes())
+        + (sorted == null ? 0 : sorted.sizeInBytes());
   }
 
   @Override
@@ -547,7 +603,8 @@ final class RecordFrames implements Part {
         + 2 * Integer.BYTES
         + writtenWords() * Long.BYTES
         + 1
-        + (staircases == null ? 0 : staircases.writtenBytes());
+        + (staircases == null ? 0 : staircases.writtenBytes())
+        + (sorted == null ? 0 : sorted.writtenBytes());
   }
 
   @Override
@@ -563,9 +620,15 @@ final class RecordFrames implements Part {
       packed.put(words, startOfFrame(frame), Frame.sizeInWords(words[startOfFrame(frame)]));
     }
     out.position(out.position() + writtenWords() * Long.BYTES);
-    out.put((byte) (staircases == null ? 0 : 1));
+    out.put(
+        (byte)
+            ((staircases == null ? 0 : HAS_STAIRCASES)
+                | (sorted == null ? 0 : HAS_SORTED_TIMESTAMPS)));
     if (staircases != null) {
       staircases.writeTo(out);
+    }
+    if (sorted != null) {
+      sorted.writeTo(out);
     }
   }
 
@@ -575,6 +638,10 @@ final class RecordFrames implements Part {
     int staircaseBytes = in.getInt();
     RecordFrames frames = new RecordFrames(summary, attributes, PackedTable.readWords(in));
     frames.staircaseBytes = Math.max(0, staircaseBytes);
-    return in.get() == 0 ? frames : new RecordFrames(frames, Timeline.readFrom(in));
+    int flags = in.get();
+    return new RecordFrames(
+        frames,
+        (flags & HAS_STAIRCASES) == 0 ? null : Timeline.readFrom(in),
+        (flags & HAS_SORTED_TIMESTAMPS) == 0 ? null : SortedTimestamps.readFrom(in, frames));
   }
 }

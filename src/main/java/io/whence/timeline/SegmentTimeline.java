@@ -70,6 +70,7 @@ public final class SegmentTimeline {
   private final boolean ordered;
 
   private final int frameCount;
+  private final boolean hasSortedTimestamps;
   private final long tailMinMs;
 
   SegmentTimeline(List<Part> parts, RecordTail tail) {
@@ -96,6 +97,9 @@ public final class SegmentTimeline {
     this.partStats = collectPartStats(this.parts);
     this.ordered = Arrays.stream(this.parts).allMatch(part -> part.summary().ordered());
     this.frameCount = frames;
+    this.hasSortedTimestamps =
+        Arrays.stream(this.parts)
+            .anyMatch(part -> part instanceof RecordFrames framed && framed.hasSortedTimestamps());
     this.tailMinMs = tail.minMs();
   }
 
@@ -110,6 +114,7 @@ public final class SegmentTimeline {
     this.partStats = previous.partStats;
     this.ordered = previous.ordered;
     this.frameCount = previous.frameCount;
+    this.hasSortedTimestamps = previous.hasSortedTimestamps;
     this.tailMinMs = tail.minMs();
   }
 
@@ -154,6 +159,15 @@ public final class SegmentTimeline {
    */
   public boolean isComplete() {
     return partStats != null;
+  }
+
+  /**
+   * Returns whether some records are far out of order, and have a sorted copy of their timestamps.
+   * If so, counting the records in a time range is faster for the whole timeline than for an offset
+   * range within it.
+   */
+  public boolean hasSortedTimestamps() {
+    return hasSortedTimestamps;
   }
 
   /**
@@ -228,14 +242,18 @@ public final class SegmentTimeline {
   /**
    * Returns whether a query for a time window needs to decode only a few frames. If timestamps are
    * far out of order, a query may have to decode every frame, which is too slow for an event loop
-   * thread. The bounds must not be negative.
+   * thread. The bounds must not be negative. The query ignores records below {@code startOffset}.
    */
-  public boolean isCheapWindow(long fromMs, long toMs) {
+  public boolean isCheapWindow(long startOffset, long fromMs, long toMs) {
     int remaining = MAX_FRAMES_IN_CHEAP_QUERY + 1;
     for (int i = 0; i < parts.length && frameCount > MAX_FRAMES_IN_CHEAP_QUERY; i++) {
       if (overlaps(i, fromMs, toMs) && parts[i] instanceof RecordFrames frames) {
-        remaining -= frames.countFramesSpanning(fromMs, remaining);
-        remaining -= frames.countFramesSpanning(toMs, remaining);
+        if (frames.hasSortedTimestamps() && frames.summary().firstOffset() >= startOffset) {
+          remaining -= frames.countFramesWithoutMatch(fromMs, toMs - 1, remaining);
+        } else {
+          remaining -= frames.countFramesSpanning(fromMs, remaining);
+          remaining -= frames.countFramesSpanning(toMs, remaining);
+        }
       }
     }
     return isComplete() && remaining > 0;

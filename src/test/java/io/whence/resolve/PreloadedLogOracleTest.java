@@ -36,6 +36,7 @@ import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
+import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -63,6 +64,7 @@ class PreloadedLogOracleTest {
   private final LogResolver resolver = new LogResolver();
   private final Random random = Seeds.random(this);
   private final List<byte[]> batches = new ArrayList<>();
+  private boolean sawSortedTimestamps;
   private long nextOffset;
   private long nowMs = 1_000;
 
@@ -72,7 +74,8 @@ class PreloadedLogOracleTest {
     ORDERED,
     JITTERED,
     OUTLIERS,
-    MISSING_TIMESTAMPS
+    MISSING_TIMESTAMPS,
+    FAR_OUT_OF_ORDER
   }
 
   enum Restart {
@@ -90,6 +93,15 @@ class PreloadedLogOracleTest {
   @Test
   void outOfOrderLogIndexedInMemory_lookupsEqualBruteForceWithoutReadingFiles() throws IOException {
     checkVariants(TimestampPattern.JITTERED, Restart.UPGRADE);
+  }
+
+  @Test
+  void logFarOutOfOrder_countsFromSortedTimestampsEqualBruteForce() throws IOException {
+    for (int variant = 0; variant < 8; variant++) {
+      generate(TimestampPattern.FAR_OUT_OF_ORDER, (variant & 1) != 0, (variant & 2) != 0);
+      check((variant & 4) != 0, Restart.CLEAN, 1 << 20);
+    }
+    assertThat(sawSortedTimestamps).isTrue();
   }
 
   @ParameterizedTest
@@ -183,6 +195,8 @@ class PreloadedLogOracleTest {
     log.close();
     Directories.delete(replica);
     assertThatThrownBy(() -> TestLogs.offsets(snapshot)).isInstanceOf(WhenceException.class);
+    SegmentTimeline first = snapshot.segment(0).slot().timeline();
+    sawSortedTimestamps |= first != null && first.hasSortedTimestamps();
     BruteForce oracle = leader.oracle(start, stable);
     for (int i = 0; i < 60; i++) {
       checkTimes(snapshot, oracle, IsolationLevel.values()[i % 2]);
@@ -259,6 +273,8 @@ class PreloadedLogOracleTest {
       case JITTERED -> nowMs - random.nextInt(100);
       case OUTLIERS -> isRare ? random.nextLong(2 * nowMs) : nowMs;
       case MISSING_TIMESTAMPS -> isRare ? -1 : nowMs;
+      case FAR_OUT_OF_ORDER ->
+          isRare ? -1 : random.nextInt(3) == 0 ? random.nextLong(nowMs) : nowMs;
     };
   }
 
@@ -267,7 +283,11 @@ class PreloadedLogOracleTest {
     nextOffset = 0;
     nowMs = 1_000;
     int recordsPerTime = 1 << random.nextInt(7);
-    for (int batchesLeft = random.nextInt(20, 200); batchesLeft > 0; batchesLeft--) {
+    boolean farOutOfOrder = pattern == TimestampPattern.FAR_OUT_OF_ORDER;
+    nowMs += farOutOfOrder ? 60_000 : 0;
+    for (int batchesLeft = random.nextInt(20, 200) + (farOutOfOrder ? 300 : 0);
+        batchesLeft > 0;
+        batchesLeft--) {
       BatchBuilder batch = BatchBuilder.batch(nextOffset);
       int delta = 0;
       for (int records = random.nextInt(1, 40); records > 0; records--) {

@@ -383,13 +383,56 @@ class SegmentTimelineTest {
     check(copy(builder.build().compacted()), records, random);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void manyRecordsHoursLate_countsFromSortedTimestampsMatchLinearScan(int recordsPerTimestamp) {
+    Random random = new Random(SEED);
+    SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
+    List<TestRecord> records = new ArrayList<>();
+    long ms = 0;
+    for (int i = 0; i < 140_000 * recordsPerTimestamp; i++) {
+      if (i % recordsPerTimestamp == 0) {
+        long latenessMs = random.nextInt(5) == 0 ? random.nextLong(7_200_000) : 0;
+        ms = random.nextInt(500) == 0 ? -1 : START_MS + i * 100L - latenessMs;
+      }
+      records.add(new TestRecord(i + i / 900, ms, TimestampType.CREATE_TIME, 0));
+      add(builder, records, i);
+    }
+    SegmentTimeline sealed = copy(builder.build().compacted());
+
+    assertThat(List.of(builder.build(), sealed)).allMatch(SegmentTimeline::hasSortedTimestamps);
+    checkCounts(builder.build(), records, random);
+    checkCounts(sealed, records, random);
+    checkTrimmed(sealed, records, random);
+  }
+
   @Test
-  void timeWindowCostEstimate_isLowForNearlySortedTimestampsAndHighForShuffledOnes() {
+  void jitterOrRareOutliers_storeNoSortedTimestamps() {
+    Random random = new Random(SEED);
+    assertThat(timeline(i -> i + random.nextInt(5000), i -> i).hasSortedTimestamps()).isFalse();
+    assertThat(timeline(i -> i % 2000 == 0 ? -86_400_000 : i, i -> i).hasSortedTimestamps())
+        .isFalse();
+  }
+
+  @Test
+  void windowOverLateRecords_isCheapUnlessTheLogStartsInsideTheSortedRecords() {
+    Random random = new Random(SEED);
+    SegmentTimeline late =
+        timeline(i -> i * 10 - (random.nextInt(5) == 0 ? random.nextInt(600_000) : 0), i -> i);
+    long fromMs = START_MS + 4_000_000;
+
+    assertThat(late.isCheapWindow(0, fromMs, fromMs + 60_000)).isTrue();
+    assertThat(late.isCheapWindow(1, fromMs, fromMs + 60_000)).isFalse();
+  }
+
+  @Test
+  void timeWindowCostEstimate_isLowForJitterAndHighForANarrowWindowInShuffledRecords() {
     Random random = new Random(SEED);
     long fromMs = START_MS + 400_000;
-    assertThat(timeline(i -> i + random.nextInt(1000), i -> i).isCheapWindow(fromMs, fromMs + 9999))
+    assertThat(
+            timeline(i -> i + random.nextInt(1000), i -> i).isCheapWindow(0, fromMs, fromMs + 9999))
         .isTrue();
-    assertThat(timeline(i -> random.nextInt(RECORDS), i -> i).isCheapWindow(fromMs, fromMs + 9999))
+    assertThat(timeline(i -> random.nextInt(RECORDS), i -> i).isCheapWindow(0, fromMs, fromMs + 1))
         .isFalse();
   }
 
