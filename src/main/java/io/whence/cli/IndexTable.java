@@ -127,6 +127,7 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
       return "0%";
     }
     long end = partition.getHighWatermark();
+    // followed_from is the first replicated offset. It is set only for a partial replica.
     return partition.hasFollowedFrom()
         ? percent(end - partition.getFollowedFrom(), end - partition.getLogStartOffset())
         : "100%";

@@ -86,7 +86,7 @@ public final class TimelineSearch {
 
   /**
    * Returns whether every segment that may overlap a time window has its timeline in memory and can
-   * be searched quickly enough for an event loop thread, as defined by {@link
+   * be searched quickly enough to run on an event loop thread. See {@link
    * SegmentTimeline#isCheapWindow}.
    */
   public boolean canSearchWindowQuickly(long fromMs, long toMs) {

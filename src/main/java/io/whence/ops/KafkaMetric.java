@@ -4,8 +4,11 @@ import java.util.List;
 
 /**
  * The metrics of Kafka sources. A followed partition is one that Whence replicates locally, and the
- * {@code lane} label names the fetcher. In metric names, "answers" are Fetch responses, a "removals
- * look" is a check for records that compaction removed, and "feed" means storing fetched records.
+ * {@code lane} label names the fetcher.
+ *
+ * <p>Some metric names use other terms: {@code answers} refers to Fetch responses, {@code
+ * removals.look} to the check for records that compaction removed, and {@code feed} to storing
+ * fetched records.
  */
 enum KafkaMetric implements Metric {
   LISTED(

@@ -48,6 +48,7 @@ final class RpcMeters {
     return CallMetric.CALLS.timer(registry, rpc, status);
   }
 
+  /** Counts lookup results by position kind and outcome. */
   void results(String position, String outcome, long count) {
     Map<String, Counter> cached = results.get(position);
     Map<String, Counter> byOutcome =
@@ -63,6 +64,7 @@ final class RpcMeters {
     counter.increment((double) count);
   }
 
+  /** Counts lookups by how they were served, such as {@code memory} or {@code broker}. */
   void lookups(String path, long count) {
     Counter cached = lookups.get(path);
     Counter counter = cached == null ? lookups.computeIfAbsent(path, this::lookups) : cached;
@@ -73,6 +75,7 @@ final class RpcMeters {
     return CallMetric.LOOKUPS.counter(registry, rpc, path);
   }
 
+  /** Records the number of partitions in a call. */
   void partitions(int count) {
     partitions.record(count);
   }
@@ -81,6 +84,7 @@ final class RpcMeters {
     overloads.increment();
   }
 
+  /** Counts a call that was cancelled or timed out before its response was sent. */
   void abandoned() {
     abandoned.increment();
   }

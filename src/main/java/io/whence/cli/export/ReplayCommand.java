@@ -108,6 +108,7 @@ public final class ReplayCommand implements Callable<Integer> {
   private ReplayState load(Path resumeFile, ReplayState.Identity identity) {
     ReplayState state = ReplayState.load(resumeFile, identity);
     if (state.isBounded()) {
+      // A bounded replay skips some offsets, so it can miss records with out-of-order timestamps.
       output().warn("bounded result: this replay does not search all offsets for late records");
     }
     return state;

@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
  * the smallest timestamp of all unread records, not the timestamp of the next record.
  *
  * <p>Invariant: no unread record precedes the translated offset. If this cannot be proven, the
- * result is marked as a fallback offset, which the client must accept explicitly. Immutable.
+ * result is marked as a fallback: a best-effort offset that the client must accept explicitly. Immutable.
  */
 final class GroupOffsetTranslator {
 
@@ -62,7 +62,7 @@ final class GroupOffsetTranslator {
   }
 
   /**
-   * Creates a finder after fetching the origin's current log end offsets from the partition
+   * Creates a translator after fetching the origin's current log end offsets from the partition
    * leaders.
    */
   static Uni<GroupOffsetTranslator> open(
@@ -307,7 +307,6 @@ final class GroupOffsetTranslator {
           "the target topic uses LogAppendTime, so its timestamps may differ from the"
               + " original topic's");
     }
-    // startCut() means that deleted records below the log start could have changed the result.
     return found.affectedByDeletion()
         ? target.withWarning(
             "the log starts at "

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the dispatcher's access checks: once before each request, and periodically while a stream is
+ * Runs the access checks for {@link Dispatcher}: once before each request, and periodically while a stream is
  * open. Thread-safe; never blocks.
  */
 final class CallGate {
@@ -81,7 +81,10 @@ final class CallGate {
     };
   }
 
-  /** See {@link Dispatcher#superviseStream}. */
+  /**
+   * Authorizes a client stream immediately and then periodically, and returns an action that stops
+   * the checks. See {@link Dispatcher#superviseStream}.
+   */
   Runnable supervise(AccessRequest request, Runnable onAllowed, Consumer<Throwable> onDenied) {
     if (!control.hasPolicy()) {
       onAllowed.run();

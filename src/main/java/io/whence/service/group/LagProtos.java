@@ -16,7 +16,8 @@ import java.util.List;
 
 /**
  * Converts consumer lag to protobuf messages. In these messages, "staleness" means time lag: the
- * age of the next unread record.
+ * age of the next unread record. "Span" is the largest timestamp of the unread records minus the
+ * timestamp of the next one.
  */
 final class LagProtos {
   private LagProtos() {}

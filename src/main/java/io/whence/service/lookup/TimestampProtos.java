@@ -19,6 +19,7 @@ import io.whence.v1.TimestampAnswer;
 public record TimestampProtos(long serverTimeMs, long stalenessMs) {
 
   public TimestampAnswer answer(int partition, Target target, Resolution resolution) {
+    // The start_cut field means that deleted records could have changed the result.
     TimestampAnswer.Builder answer =
         TimestampAnswer.newBuilder()
             .setPartition(partition)

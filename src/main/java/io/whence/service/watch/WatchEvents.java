@@ -41,6 +41,7 @@ final class WatchEvents {
   @GuardedBy("lock")
   private final BitSet unsentResults = new BitSet();
 
+  /** Counts the partitions that were added after the watch started, and so are not watched. */
   @GuardedBy("lock")
   private IntSupplier unwatchedCount = () -> 0;
 

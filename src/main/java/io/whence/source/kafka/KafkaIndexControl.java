@@ -45,7 +45,7 @@ record KafkaIndexControl(
       onDemand.start(servedTopics.require(topic), fromMs);
     } catch (IOException e) {
       throw StorageFailures.of(
-          e, "store the start of the index of topic '" + topic + "'", directory);
+          e, "store the index start time of topic '" + topic + "'", directory);
     }
   }
 

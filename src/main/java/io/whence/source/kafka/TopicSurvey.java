@@ -29,9 +29,9 @@ import java.util.stream.Stream;
  */
 record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
   /**
-   * The ListOffsets results for the partitions whose start and end offsets could be listed: the
-   * empty partitions, the end offsets, the records with the largest timestamp, and the first
-   * records at or after the requested time.
+   * The ListOffsets results of a survey. A partition is omitted if its start or end offset could
+   * not be listed. The last two maps hold the results of the MAX_TIMESTAMP lookup and the lookup by
+   * time, which are sent only for nonempty partitions.
    */
   private record SurveyOffsets(
       Set<TopicPartition> emptyPartitions,

@@ -112,7 +112,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void shiftByOrResetToCurrent_noCommittedOffset_skipsPartition() {
+  void targetRelativeToCommittedOffset_noCommittedOffset_skipsPartition() {
     createTenRecordLog();
 
     PlannedReset shift = plan(new ResetTarget.ShiftBy(1));

@@ -89,7 +89,7 @@ class UnknownCommitOutcomeTest {
   }
 
   @Test
-  void resetResponseLostThenGroupCommits_retryReportsThatResetMayHaveBeenApplied() {
+  void groupCommitsAfterResetResponseIsLost_retryReportsThatResetMayHaveBeenApplied() {
     ResetPlan plan = plan(P0, P1);
     faultyOffsets.loseResponse();
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
@@ -102,7 +102,7 @@ class UnknownCommitOutcomeTest {
   }
 
   @Test
-  void resetCommitRejectedThenGroupCommits_retryReportsThatNothingWasChanged() {
+  void groupCommitsAfterResetIsRejected_retryReportsThatNothingWasChanged() {
     ResetPlan plan = plan(P0, P1);
     faultyOffsets.reject();
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);

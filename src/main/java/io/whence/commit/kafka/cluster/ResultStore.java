@@ -24,8 +24,10 @@ import java.util.UUID;
 /**
  * Stores commit results in the state topic, a Kafka topic that all Whence nodes share. A result is
  * written in the same transaction as its offsets, so it exists if and only if the commit took
- * effect. A call is one client RPC; a client that retries a request makes several calls with the
- * same request ID. Blocking and thread-safe.
+ * effect. Thread-safe; the methods may block.
+ *
+ * <p>A <i>call</i> is one client RPC. A client that retries a request makes several calls with the
+ * same request ID.
  */
 public final class ResultStore {
   private static final String REQUEST = "request";
@@ -41,7 +43,12 @@ public final class ResultStore {
    */
   public record StoredCommitResult(UUID callId, long fingerprint, List<CommitResult> entries) {}
 
-  /** The settings that determine how many results are kept, and for how long. */
+  /**
+   * The settings that determine how many results are kept, and for how long.
+   *
+   * @param requestWindow how long a request ID is retained for deduplication
+   * @param planTtl how long an offset reset plan stays valid
+   */
   public record Limits(
       Duration requestWindow, int maxRequests, Duration planTtl, Duration requestTimeout) {
     /**

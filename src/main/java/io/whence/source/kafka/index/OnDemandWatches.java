@@ -66,7 +66,7 @@ final class OnDemandWatches {
    * Moves watches to their new replicas, and notifies the watches whose partition was deleted or
    * assigned to another node.
    */
-  void update(Indexer.Topics topics, IndexDemand demand, QueryTracker queries) {
+  void update(Indexer.Topics topics, IndexDemand requestedIndexes, QueryTracker queries) {
     for (Watch watch : openWatches) {
       TopicPartition topicPartition = watch.id.partition();
       Optional<FollowedTopic> found =
@@ -80,9 +80,10 @@ final class OnDemandWatches {
         watch.listener.run();
         continue;
       }
-      if (!demand.covers(watch.id.topicId(), watch.targetMs)) {
+      if (!requestedIndexes.covers(watch.id.topicId(), watch.targetMs)) {
         queries.request(found.get(), watch.targetMs); // The index was dropped, so request it again.
       }
+      // An open watch counts as a query, which keeps the index from expiring.
       queries.recordQuery(found.get(), false);
       if (watch.attach(found.get())) {
         watch.listener.run();

@@ -59,7 +59,7 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void startEarliest_beginsFetchingWithoutListOffsets() {
+  void startPointIsEarliest_beginsFetchingWithoutListOffsets() {
     StartPoint point = new StartPoint.Earliest();
     FollowedPartition partition = partition(A, point);
     newResolver(point).follow(partition);
@@ -70,7 +70,7 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void startLatest_beginsFetchingAtTheLogEnd() {
+  void startPointIsLatest_beginsFetchingAtTheLogEnd() {
     StartPoint point = new StartPoint.Latest();
     leaders.log(A).add(1, 2, 3);
     leaders.log(B).add(1);
@@ -92,7 +92,7 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void startTenSecondsAgo_beginsFetchingAtFirstRecordAtOrAfterThatTime() {
+  void startPointIsTenSecondsAgo_beginsFetchingAtFirstRecordAtOrAfterThatTime() {
     StartPoint point = new StartPoint.Ago(Duration.ofSeconds(10));
     leaders.log(A).add(80_000, 85_000, 90_000, 70_000);
     leaders.log(C).add(89_999);
@@ -187,7 +187,7 @@ class StartOffsetResolverTest {
   }
 
   @Test
-  void offsetOutOfRangeWithStartLatest_restartsAtTheLogEnd() {
+  void offsetOutOfRangeWhenStartPointIsLatest_restartsAtTheLogEnd() {
     StartPoint point = new StartPoint.Latest();
     FakeLeaders.Log log = leaders.log(A).add(1, 2, 3);
     FollowedPartition partition =
