@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * A log view that uses the local index if it covers the lookup, and otherwise fetches the unindexed
  * offsets from the partition leader. The amount of data fetched is limited by the request's <i>scan
  * budget</i>. Methods may read files, and they throw {@link io.whence.remote.ResponsePending} while
- * a broker request is in flight. Not thread-safe.
+ * a broker request is in flight. If a scan stops early, its {@link Bounded} result may be inexact,
+ * and includes a <i>scan remainder</i> that describes the unscanned offsets. Not thread-safe.
  */
 public final class CombinedView implements LogView {
   private static final LogResolver RESOLVER = new LogResolver();
@@ -258,6 +259,7 @@ public final class CombinedView implements LogView {
       try {
         return localLookup.apply(local);
       } catch (WhenceException e) {
+        // NOT_FOLLOWED means that the lookup needs offsets that the local replica does not have.
         if (remote == null || e.reason() != ErrorReason.NOT_FOLLOWED) {
           throw e;
         }

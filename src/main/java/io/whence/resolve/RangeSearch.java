@@ -16,6 +16,7 @@ import java.util.Optional;
 interface RangeSearch {
   LogBounds bounds();
 
+  /** Returns where the results come from, such as the in-memory index or a broker. */
   Origin origin();
 
   /**

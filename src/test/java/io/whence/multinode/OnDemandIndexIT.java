@@ -195,7 +195,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void restartAfterKill_remembersWhichTopicsWereQueriedAndWhichIndexesPinnedOrDropped()
+  void restartAfterKill_indexesQueriedAndPinnedTopicsButNotTopicWithDroppedIndex()
       throws IOException {
     TopicCalls queried = topic("kafka", "primed", 2, 300);
     TopicCalls pinned = topic("kafka", "pinned", 1, 300);
@@ -262,7 +262,7 @@ class OnDemandIndexIT {
   }
 
   @Test
-  void indexUsedOnlyByLagQueries_expiresWhileWatchedAndPinnedIndexesRemain() throws Exception {
+  void indexUsedOnlyByLagQueries_expiresButWatchedAndPinnedIndexesDoNot() throws Exception {
     TopicCalls watched = topic("idle", "watched", 1, 100);
     TopicCalls pinned = topic("idle", "kept", 1, 100);
     TopicCalls idle = topic("idle", "quiet", 1, 100);

@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a {@link LocalSource} for only the topics named in the command's requests, to avoid
- * scanning or describing other topics. Only one thread may open and close the source, but any
+ * Opens the Kafka cluster or log directories that a command accesses without a Whence server. Only
+ * the topics named in the command's requests are opened, so that other topics are not scanned or
+ * described. Only one thread may open and close the source, but any
  * thread may call {@link #get}.
  */
 final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {

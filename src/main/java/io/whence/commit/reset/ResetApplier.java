@@ -105,6 +105,7 @@ public final class ResetApplier {
       return CompletableFuture.completedFuture(List.of());
     }
     ResetPlan plan = state.plan();
+    // If no offset changes, the commit is sent as a dry run, which only checks the offsets.
     boolean changesNothing = included.stream().noneMatch(ResetApplier::isChange);
     CommitReply reply =
         offsets.commit(
@@ -150,24 +151,24 @@ public final class ResetApplier {
    * is checked atomically with the others; only its commit time changes.
    */
   private static CommitEntry commitEntry(PlannedReset planned) {
-    PreResetState start = planned.start();
-    Optional<CommittedOffset> before = start.committed();
-    boolean change = isChange(planned);
+    PreResetState preResetState = planned.start();
+    Optional<CommittedOffset> before = preResetState.committed();
+    boolean offsetChanges = isChange(planned);
     PlannedOffset target = Objects.requireNonNull(planned.planned());
     return new CommitEntry(
         planned.partition(),
         target.offset(),
-        change
+        offsetChanges
             ? target.leaderEpoch()
             : before.map(CommittedOffset::storedLeaderEpoch).orElse(NO_EPOCH),
-        change ? "" : before.map(CommittedOffset::metadata).orElse(""),
+        offsetChanges ? "" : before.map(CommittedOffset::metadata).orElse(""),
         before.<Expected>map(Expected.Change::new).orElse(Expected.NOTHING),
         // Reuse the writer epoch (a fencing token) of the commit that is being replaced, so that
         // the reset is rejected if a client with a newer epoch has committed since.
         before.map(CommittedOffset::highestWriterEpoch).orElse(NO_WRITER_EPOCH),
-        start.topicId(),
+        preResetState.topicId(),
         true,
-        !change);
+        !offsetChanges);
   }
 
   private static void requireCommitted(

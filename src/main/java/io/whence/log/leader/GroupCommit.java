@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Tracks appends that have been written but not yet fsynced, so that a single flush (fsync) can
- * make all of them durable. An append succeeds only if a flush began after its write and no disk
+ * make all of them durable. This is group commit in the database sense, and is unrelated to
+ * consumer groups.
+ *
+ * <p>An append succeeds only if a flush began after its write and no disk
  * failure has occurred since that write. Guarded by the log's lock. The callbacks from {@link
  * #drainCompletions} must run outside that lock.
  */

@@ -185,6 +185,7 @@ public final class TopicDescriptions {
             .setPreload(preloadState(segments));
     UnreplicatedPrefix unreplicatedPrefix = log.unreplicatedPrefix();
     if (unreplicatedPrefix != null && !segments.isEmpty()) {
+      // followed_from is the first offset that Whence has replicated from the leader.
       description.setFollowedFrom(log.firstOffset());
       if (unreplicatedPrefix.timestampBoundMs() < Long.MAX_VALUE) {
         description.getIndexBuilder().setCompleteFromMs(unreplicatedPrefix.timestampBoundMs());
@@ -223,6 +224,7 @@ public final class TopicDescriptions {
     progress.remainingMs().ifPresent(status::setRemainingMs);
   }
 
+  /** Reports how many segments have their time index (timeline) in memory, and its total size. */
   private static PreloadState preloadState(List<SegmentInfo> segments) {
     List<SegmentInfo> loaded = segments.stream().filter(SegmentInfo::preloaded).toList();
     return PreloadState.newBuilder()
@@ -247,6 +249,7 @@ public final class TopicDescriptions {
     return description.build();
   }
 
+  /** Converts a corrupt region of the log to its Protobuf message. */
   private static DamagedRange toDamagedRange(Damage damage) {
     return DamagedRange.newBuilder()
         .setRange(Protos.range(damage.range()))

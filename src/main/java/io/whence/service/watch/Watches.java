@@ -149,7 +149,7 @@ public final class Watches {
 
   /**
    * Schedules progress events and detects clients that have stopped reading. A single thread calls
-   * this method several times a second with the time of a monotonic clock.
+   * this method several times a second and passes the current time from a monotonic clock.
    */
   public void tick(long nowNanos) {
     openWatches.forEach(watch -> watch.tick(nowNanos));

@@ -26,10 +26,12 @@ final class FetchPacer {
     return (int) bytes;
   }
 
+  /** Counts fetched bytes against the partition's bandwidth limit, which may extend the pause. */
   void received(PartitionFetchState partition, int bytes, long nowMs) {
     resumeMs = Math.max(resumeMs, nowMs + partition.feed().bandwidth().recordDownload(bytes));
   }
 
+  /** Lowers the partitions' bandwidth limits after the broker has throttled a request. */
   static void throttled(Collection<PartitionFetchState.RequestedPartition> requestedPartitions) {
     requestedPartitions.forEach(
         requested -> requested.state().feed().bandwidth().onBrokerThrottle());

@@ -132,21 +132,21 @@ final class LogEndRequest {
   }
 
   /**
-   * Passes the entries that have no result to their batch's fallback lookup, and returns whether
-   * there were any.
+   * Passes the entries that have no result to their batch's fallback, a slower lookup that handles
+   * retries and reports errors. Returns whether there were any such entries.
    */
   boolean passUnresolvedToFallback() {
-    boolean anyDeclined = false;
+    boolean anyUnresolved = false;
     for (Topic topic : topics.values()) {
       for (PendingEntries pending : topic.pendingByBatch) {
         if (pending.count > 0) {
-          anyDeclined = true;
+          anyUnresolved = true;
           pending.batch.passToFallback(Arrays.copyOf(pending.entries, pending.count));
         }
       }
     }
     topics.clear();
     currentEntries = null;
-    return anyDeclined;
+    return anyUnresolved;
   }
 }

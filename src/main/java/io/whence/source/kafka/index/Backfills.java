@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * that they never delay the replication of new records. A backfill proceeds in chunks of offsets.
  * Each chunk is downloaded into a staging log and then prepended to its replica. Thread safety:
  * only the indexer thread modifies the state; any thread may read the progress and the warnings.
+ *
+ * <p>A <i>followed</i> partition is one that Whence replicates from its leader.
  */
 public final class Backfills {
   /** Limits the number of open staging logs. */
@@ -96,11 +98,12 @@ public final class Backfills {
     }
   }
 
-  private void setRange(FollowedPartition partition, OptionalLong offset) {
-    if (offset.isPresent()) {
+  /** Sets the offset to backfill from, or cancels the backfill if the offset is empty. */
+  private void setRange(FollowedPartition partition, OptionalLong startOffset) {
+    if (startOffset.isPresent()) {
       ranges.merge(
           partition,
-          new BackfillRange(offset.getAsLong(), partition.log().firstOffset()),
+          new BackfillRange(startOffset.getAsLong(), partition.log().firstOffset()),
           (existing, next) -> existing.startingAt(next.startOffset()));
       return;
     }
@@ -114,8 +117,8 @@ public final class Backfills {
   }
 
   /**
-   * Selects the partitions to backfill. Partitions with a chunk in progress come first, followed by
-   * the partitions with the fewest backfilled offsets.
+   * Selects the partitions to backfill, in rounds of one partition per topic. Subject to that rule,
+   * partitions with a chunk in progress come first, followed by the partitions with the fewest backfilled offsets.
    */
   private Set<FollowedPartition> select() {
     Map<FollowedPartition, Long> priorities = new HashMap<>();
