@@ -174,6 +174,7 @@ final class SchemaCache {
       }
     }
 
+    /** Fetches a schema. {@code description} refers to the schema in the error message. */
     private JsonObject fetch(String path, String description) throws IOException {
       return registry
           .apply(path)

@@ -57,6 +57,12 @@ final class LogViews {
    */
   private final Map<String, IndexMiss> reportedMisses = new HashMap<>();
 
+  /**
+   * The index misses of one topic.
+   *
+   * @param fromMs the earliest target timestamp among the misses
+   * @param neededIndex whether a lookup could not complete without an index
+   */
   private record IndexMiss(long fromMs, boolean neededIndex) {
     IndexMiss plus(IndexMiss other) {
       return new IndexMiss(Math.min(fromMs, other.fromMs), neededIndex || other.neededIndex);
@@ -171,12 +177,12 @@ final class LogViews {
     }
     LogBounds bounds =
         new LogBounds(prefix.startOffset(), Math.min(prefix.endOffset(), log.endOffset(isolation)));
-    long maxMs =
+    long prefixMaxTimestampMs =
         prefix.timestampBoundMs() == Long.MAX_VALUE
             ? Long.MAX_VALUE
             : Math.max(0, prefix.timestampBoundMs()) - 1;
     return storeRemoteView(
-        key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
+        key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, prefixMaxTimestampMs));
   }
 
   private LogView viewWithoutReplica(Key key, WhenceException cause) {
@@ -185,6 +191,7 @@ final class LogViews {
       return peer.get();
     }
     if (!reads.canFallBack()) {
+      // NOT_FOLLOWED means that this node does not replicate the partition.
       boolean isHostedElsewhere = clustered && cause.reason() == ErrorReason.NOT_FOLLOWED;
       throw isHostedElsewhere && reads.source().eventTime().isPresent()
           ? WhenceException.of(
@@ -238,9 +245,10 @@ final class LogViews {
   }
 
   /**
-   * Reports this request's index misses to the source. Requests an on-demand index (local replicas
-   * that are created when queries need them) for a topic if a lookup could not complete without an
-   * index, or if the topic's lookups have repeatedly fallen back to the brokers.
+   * Reports this request's index misses to the source. Requests an on-demand index for a topic if a
+   * lookup could not complete without an index, or if the topic's lookups have repeatedly fallen
+   * back to the brokers. An on-demand index consists of local replicas that are created when
+   * queries need them.
    */
   void requestIndexes() {
     Map<String, IndexMiss> topics = new HashMap<>();

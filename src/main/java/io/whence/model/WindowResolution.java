@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bounds the log bounds at the time of the lookup
  * @param affectedByDeletion whether deleted records below the log start could have been in the
  *     window
+ * @param origin where the result came from, such as the in-memory index or a broker
  */
 public record WindowResolution(
     Outcome outcome,

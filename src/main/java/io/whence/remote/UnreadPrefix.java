@@ -4,8 +4,8 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the beginning of the records that a consumer group has not read yet: the records from
- * its committed offset up to {@code endOffset}. Only records that a consumer would receive are
+ * Summarizes the first part of a consumer group's backlog: the records from the group's committed
+ * offset up to {@code endOffset}. Only records that a consumer would receive are
  * included. Immutable.
  *
  * @param first the first record in the range, or null if there is none

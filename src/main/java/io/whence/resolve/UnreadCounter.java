@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Summarizes the records that a consumer has yet to read, from its offset to the log end. Where
  * possible, a block (about 4 KiB of the log) is counted from its index summary without being read.
- * The block with the first unread record is not counted this way, because that record is part of
- * the result. Not thread-safe.
+ * The block with the first unread record is not counted this way, because the result includes that
+ * record's offset and timestamp, which the summary lacks. Not thread-safe.
  */
 final class UnreadCounter implements RangeCounter {
   private long recordCount;
@@ -31,7 +31,7 @@ final class UnreadCounter implements RangeCounter {
       return true;
     }
     if (firstUnread == null) {
-      return false;
+      return false; // Finding the first unread record requires more than a summary.
     }
     recordCount += records;
     if (timestampedCount > 0) {
@@ -49,8 +49,8 @@ final class UnreadCounter implements RangeCounter {
       timeline.firstFrom(startOffset, hit);
       firstUnread = SegmentSearch.toRecordStamp(hit);
     }
-    // A tally's largest timestamp is only an upper bound if its range ends before the last record
-    // of the segment. This range extends to the log end, so the value is exact.
+    // If a range ends before the segment's last record, tally.maxMs() is just an upper bound. This
+    // range extends to the log end, so the value is exact.
     visitSummary(tally.recordCount(), tally.timestampedCount(), tally.minMs(), tally.maxMs());
   }
 

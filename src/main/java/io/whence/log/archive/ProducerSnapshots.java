@@ -17,8 +17,9 @@ final class ProducerSnapshots {
   private ProducerSnapshots() {}
 
   /**
-   * Returns the first offset, by producer ID, of each transaction that began before the first
-   * segment and was open at the newest valid snapshot. A later marker may have ended it.
+   * Finds the transactions that began before the first segment and were still open when the newest
+   * valid snapshot was written. Returns the first offset of each, keyed by producer ID. A commit or
+   * abort marker after the snapshot may have ended such a transaction.
    *
    * @param firstOffset the base offset of the first segment
    * @param logEndOffset the log end offset; snapshots at higher offsets were written before the log

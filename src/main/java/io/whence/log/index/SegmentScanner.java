@@ -15,8 +15,6 @@ import java.util.OptionalLong;
 
 /**
  * Scans a .log file and indexes every readable batch. Not thread-safe.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class SegmentScanner {
   /** How to handle bytes that are not a valid batch. */
@@ -30,7 +28,8 @@ public final class SegmentScanner {
   /**
    * The result of a scan.
    *
-   * @param timeline empty if the scan resumed without the timeline of the earlier records
+   * @param timeline the segment's exact timestamp-to-offset index; empty if the scan resumed
+   *     partway through the segment without the timeline of the earlier records
    * @param damages the corrupt ranges between readable batches
    * @param tail describes the unreadable bytes after the last readable batch, if there are any. Its
    *     offset range is empty and starts at {@code index.nextOffset()}.
@@ -178,6 +177,10 @@ public final class SegmentScanner {
     return window.findBatchAfter(builder.sizeBytes(), builder.nextOffset() - 1);
   }
 
+  /**
+   * Records the bytes before the next valid batch, at {@code position}, as corrupt and skips them.
+   * Returns false if {@code position} is negative, which means that there is no such batch.
+   */
   private boolean skipTo(BatchFault fault, long position) {
     if (position < 0) {
       return false;

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends batches to a partition log. Batches are written while holding the log's lock. The fsync
- * runs outside the lock, and one fsync covers all pending appends. Maintains the invariants of
+ * runs outside the lock, and one fsync covers all pending appends (known as <i>group commit</i>,
+ * which is unrelated to consumer groups). Maintains the invariants of
  * {@link PartitionLog}. Thread-safe.
  */
 final class LogWriter {

@@ -53,6 +53,7 @@ public final class AuditLog {
         rateLimits
             .asMap()
             .computeIfAbsent(principal, key -> new RateLimit(DENIALS_PER_SECOND, now));
+    // tryAcquire returns the time until a permit is available, or 0 if it acquired one.
     if (rateLimit.tryAcquire(now) > 0) {
       suppressedDenials.incrementAndGet();
       return;

@@ -54,6 +54,7 @@ final class WriterView implements SourceWriter {
     return deleted;
   }
 
+  /** Authorizes and runs a topic creation or deletion, and audits it if its outcome is unknown. */
   private TopicInfo change(String event, String topic, Supplier<TopicInfo> change) {
     access.require(Permission.ADMIN, resource(topic));
     try {
@@ -79,6 +80,8 @@ final class WriterView implements SourceWriter {
   @Override
   public List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation) {
     Map<Trim, WhenceException> denials = new HashMap<>();
+    // Each value is the "before" field of an audit event: the partition's log start offset, or an
+    // empty map if that offset is unknown.
     Map<TopicPartition, Map<TopicPartition, Long>> logStarts = new HashMap<>();
     for (Trim trim : trims) {
       try {

@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes protobuf fields to a reusable, growing buffer. Only the methods that say so grow the
- * buffer. Before calling any other write method, reserve space with {@link #ensureCapacity}. Not
+ * Writes protobuf fields to a reusable, growing buffer. A method grows the buffer only if its
+ * documentation states this. Before calling any other write method, reserve space with {@link #ensureCapacity}. Not
  * thread-safe.
  */
 public final class MessageBytes {
@@ -140,6 +140,7 @@ public final class MessageBytes {
     return position;
   }
 
+  /** Writes the length prefix of a nested message. Grows the buffer if needed. */
   public void endMessage(int contentStart) {
     int length = position - contentStart;
     int extraPrefixBytes = varintBytes(length) - 1;

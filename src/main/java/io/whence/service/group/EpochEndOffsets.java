@@ -62,6 +62,7 @@ interface EpochEndOffsets {
         scope.cancellation().check();
       }
     }
+    // A local-only lookup may query other Whence nodes, but not the brokers.
     LookupOptions options =
         PeerReplicas.options(scope, IsolationLevel.READ_UNCOMMITTED, ScanLimits.DEFAULT)
             .withLocalOnly(true)

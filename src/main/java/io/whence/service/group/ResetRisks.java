@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Produces the warnings for a plan to reset a consumer group's offsets. It warns if the group has
- * active members, its offsets may expire early, it does not exist (its name may be misspelled), or
- * the plan omits some partitions.
+ * Produces the warnings for a plan to reset a consumer group's offsets. There is a warning if the
+ * group has active members, if the group does not exist (its name may be misspelled), if the new
+ * offsets may expire early, or if the plan omits some partitions.
  */
 final class ResetRisks {
   private ResetRisks() {}

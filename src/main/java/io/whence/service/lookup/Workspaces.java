@@ -2,7 +2,10 @@ package io.whence.service.lookup;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/** A small lock-free pool of reusable lookup buffers. Thread-safe. */
+/**
+ * A small lock-free pool of {@link Workspace}s, each of which holds the reusable buffers for
+ * timestamp lookups. Thread-safe.
+ */
 public final class Workspaces {
   private static final int POOL_SIZE = 16;
 

@@ -34,6 +34,7 @@ public final class TrimHandler {
     for (int i = 0; i < outcomes.size(); i++) {
       response.addResults(result(request.getEntries(i), outcomes.get(i), scope));
     }
+    // Respond only after every reachable Whence node has applied the new log start offsets.
     ChangeBarrier.TRIMMED.await(response.build(), scope.source(request.getSource()), scope);
     return response.build();
   }

@@ -193,7 +193,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void recreatedTopic_isSkippedByShiftByReset_andInvalidatesEarlierPlans() {
+  void topicRecreated_relativeResetSkipsItsPartitionAndEarlierPlanIsRejected() {
     calls.commit("g", 0, 4);
     PlanResetResponse old = calls.plan(atMs(FIRST_MS));
     calls.source.deleteTopic("orders", java.util.Optional.empty());

@@ -79,7 +79,7 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void lookupFindsNoRecordInOnePartition_checksOnlyThatLogEndWithLeader() {
+  void noRecordFoundInOnePartition_leaderIsQueriedOnlyForThatPartition() {
     leader.append("real", 1, 1_690_000_000_001L);
     send(false);
     leader.append("real", 1, 1_690_000_000_002L);
