@@ -17,7 +17,12 @@ public class AccessMetrics {
     auditWriteFailures = AccessMetric.AUDIT_WRITE_FAILURES.counter(registry);
   }
 
-  /** Registers the gauges. */
+  /**
+   * Registers the gauges.
+   *
+   * @param reloadFailing whether the access policy file is currently invalid or unreadable
+   * @param failingIssuers the number of OIDC issuers whose signing keys could not be loaded
+   */
   public void registerGauges(BooleanSupplier reloadFailing, DoubleSupplier failingIssuers) {
     AccessMetric.POLICY_RELOAD_FAILING.gauge(registry, () -> reloadFailing.getAsBoolean() ? 1 : 0);
     AccessMetric.FAILING_ISSUERS.gauge(registry, failingIssuers);

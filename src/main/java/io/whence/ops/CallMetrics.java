@@ -127,13 +127,13 @@ public class CallMetrics implements CallListener {
   }
 
   @Override
-  public void onResults(String rpc, String position, String outcome, long count) {
-    meters(rpc).results(position, outcome, count);
+  public void onResults(String rpc, String positionKind, String outcome, long count) {
+    meters(rpc).results(positionKind, outcome, count);
   }
 
   @Override
-  public void onLookups(String rpc, String path, long count) {
-    meters(rpc).lookups(path, count);
+  public void onLookups(String rpc, String servedBy, long count) {
+    meters(rpc).lookups(servedBy, count);
   }
 
   @Override
@@ -166,7 +166,7 @@ public class CallMetrics implements CallListener {
     meters(rpc).recordInternalError();
   }
 
-  /** Registers a worker pool's gauges under the {@code lane} label. */
+  /** Registers a worker pool's gauges. The pool's name is the value of their {@code lane} label. */
   public void registerWorkerGauges(
       String pool, IntSupplier queueDepth, IntSupplier busy, IntSupplier callsInFlight) {
     CallMetric.WORKERS_QUEUE_DEPTH.gauge(registry, queueDepth::getAsInt, pool);

@@ -76,7 +76,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void removedRecordAndTaskFailureCounters_startAtZeroAndIncrement() {
+  void countersOfCompactedRecordsAndFailedTasks_startAtZeroAndIncrement() {
     KafkaEvents events = metrics.replicationListener("prod");
     assertThat(count("whence.kafka.removed.records")).isZero();
     assertThat(count("whence.kafka.task.failures")).isZero();
@@ -112,7 +112,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void topicListFetchedDuringStartup_gaugeChangesFromZeroToOne() {
+  void topicsListedGauge_changesFromZeroToOneWhenTopicListIsFetched() {
     AtomicBoolean listed = new AtomicBoolean();
     metrics.registerPartitionGauges(
         "prod", listed::get, () -> SourceHealth.of(State.LOADING, "opening"));

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Supplies the replay command with the records of a file that the export command wrote. The records
+ * Reads the input of {@code whence replay} from a file written by {@code whence export}. The records
  * are numbered from 0, like the offsets of one partition.
  *
  * <p>The input is read twice: once to validate the records and once to send them. It is therefore
@@ -88,14 +88,15 @@ final class FileInput implements ReplayInput {
     ReplayFile file = parse();
     Set<String> topics = new TreeSet<>();
     long count = 0;
-    for (Optional<ReplayRecord> copy = file.next(); copy.isPresent(); copy = file.next(), count++) {
+    for (Optional<ReplayRecord> record = file.next(); record.isPresent(); record = file.next(), count++) {
       if (destination.requiresEqualPartitionCounts()
           && !file.topic().isEmpty()
           && topics.add(file.topic())) {
         comparePartitionCount(file.topic(), destination);
       }
-      destination.partition(copy.get());
-      destination.prepare(copy.get());
+      // These calls only validate the record. They throw if it cannot be replayed.
+      destination.partition(record.get());
+      destination.prepare(record.get());
     }
     if (count == 0) {
       output.warn(name + " has no records");
@@ -127,11 +128,11 @@ final class FileInput implements ReplayInput {
       for (ExportRange range : state.remaining()) {
         ReplayFile file = parse();
         long index = 0;
-        for (Optional<ReplayRecord> copy = file.next();
-            copy.isPresent();
-            copy = file.next(), index++) {
+        for (Optional<ReplayRecord> record = file.next();
+            record.isPresent();
+            record = file.next(), index++) {
           if (index >= range.getStartOffset()) {
-            sink.add(copy.get(), range, index);
+            sink.add(record.get(), range, index);
             progress.show(index, Math.min(1, (double) index / (double) range.getEndOffset()));
           }
         }

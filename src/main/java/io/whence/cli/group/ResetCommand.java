@@ -442,18 +442,22 @@ public final class ResetCommand implements Callable<Integer> {
       }
     }
 
+    /**
+     * Applies a plan. Requests a new plan first if the server has evicted this one, or if {@code
+     * --wait} was given and the group was still running.
+     */
     private ApplyResetResponse applyOrRenew(PlanResetRequest request, PlanResetResponse plan) {
-      PlanRenewer renewal = new PlanRenewer(client, request, plan);
+      PlanRenewer renewer = new PlanRenewer(client, request, plan);
       if (stopWaiter.isEmpty() || plan.getMembersCount() == 0) {
         try {
-          return renewal.applyOrRenew(this::apply);
+          return renewer.applyOrRenew(this::apply);
         } catch (CallFailedException e) {
           if (stopWaiter.isEmpty() || !PlanRenewer.isGroupActive(e)) {
             throw e;
           }
         }
       }
-      return renewal.applyWhenStopped(stopWaiter.orElseThrow(), this::showAndApply);
+      return renewer.applyWhenStopped(stopWaiter.orElseThrow(), this::showAndApply);
     }
 
     /**

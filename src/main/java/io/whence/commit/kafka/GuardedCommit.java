@@ -28,7 +28,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs offset commits of one group as a compare-and-set. Each attempt reads the committed offsets,
+ * Commits a consumer group's offsets with compare-and-set semantics. Each attempt reads the committed offsets,
  * checks the guards (preconditions such as an expected offset), and writes the new offsets in a
  * transaction. It then reads the committed offsets again, and commits the transaction only if they
  * have not changed. The second read detects concurrent non-transactional commits, and the producer
@@ -59,7 +59,7 @@ final class GuardedCommit {
   private final Backoff failureBackoff = Backoff.forFailures();
   private final Backoff fencedBackoff = Backoff.forFencing();
 
-  /** For each commit, the results and the offsets to write that the latest attempt computed. */
+  /** The latest attempt's decision for each commit: its results and the offsets to write. */
   private final List<CommitDecision> decisions = new ArrayList<>();
 
   private Map<org.apache.kafka.common.TopicPartition, KafkaException> rejectedPartitions = Map.of();
@@ -131,9 +131,9 @@ final class GuardedCommit {
   }
 
   /**
-   * Looks up each commit in the result store, and completes the commits for which an earlier
-   * attempt has already stored a result. Returns the session that was opened on the store. Returns
-   * null if the attempt must restart.
+   * Completes every commit whose result an earlier attempt has already saved in the {@link
+   * ResultStore}, so that it is not applied twice. Returns the opened store session, or null
+   * if the attempt must restart.
    */
   private ResultStore.@Nullable Session deduplicate(ResultStore results) {
     ResultStore.Session store =
@@ -217,8 +217,8 @@ final class GuardedCommit {
   }
 
   /**
-   * Infers from the committed offsets whether a transaction with a lost response succeeded. If an
-   * entry has an expected offset, the outcome stays unknown: another client may have made the same
+   * Infers from the committed offsets whether a transaction with a lost response succeeded. If any
+   * write is conditional on an expected offset, the outcome stays unknown: another client may have made the same
    * change, and only one of the two clients may receive a success response.
    */
   private void inferOutcome(CommitDecision unresolved, Group current) {

@@ -32,24 +32,24 @@ public final class CompactionGroup {
    * Adds the next segment to the group if it fits, and returns whether it was added. The first
    * segment always fits.
    */
-  public boolean tryAdd(SegmentCleaningPlan survey) {
-    SegmentIndex index = survey.segment().view().index();
+  public boolean tryAdd(SegmentCleaningPlan plan) {
+    SegmentIndex index = plan.segment().view().index();
     long additionalIndexBytes =
         (index.blocks().blockCount() + 1L) * KafkaIndexFiles.TIME_ENTRY_BYTES;
-    if (!surveys.isEmpty() && !fits(survey, additionalIndexBytes)) {
+    if (!surveys.isEmpty() && !fits(plan, additionalIndexBytes)) {
       return false;
     }
-    surveys.add(survey);
-    retainedBytes += survey.retainedBytes();
+    surveys.add(plan);
+    retainedBytes += plan.retainedBytes();
     indexBytes += additionalIndexBytes;
-    removedRecordCount += survey.removedRecords().cardinality();
+    removedRecordCount += plan.removedRecords().cardinality();
     return true;
   }
 
-  private boolean fits(SegmentCleaningPlan survey, long additionalIndexBytes) {
-    return retainedBytes + survey.retainedBytes() <= config.getLong(LogSetting.SEGMENT_BYTES)
+  private boolean fits(SegmentCleaningPlan plan, long additionalIndexBytes) {
+    return retainedBytes + plan.retainedBytes() <= config.getLong(LogSetting.SEGMENT_BYTES)
         && indexBytes + additionalIndexBytes <= config.getLong(LogSetting.SEGMENT_INDEX_BYTES)
-        && survey.segment().nextOffset() - 1 - baseOffset() <= Integer.MAX_VALUE;
+        && plan.segment().nextOffset() - 1 - baseOffset() <= Integer.MAX_VALUE;
   }
 
   /** Returns whether there are records to remove or segments to merge. */

@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment of a log that this server writes. Only the last segment of a log is appended to. Only
+ * A segment of a writable log on this server's disk. Only the last segment of a log is appended to. Only
  * one thread may write at a time; readers use the immutable {@link #view}.
  *
  * <p>Each segment has two Whence indexes: the block index and the timeline. The <i>block index</i>
@@ -334,8 +334,8 @@ public final class LogSegment {
       return;
     }
     BlocksSummary blocks = BlocksSummary.of(index.blocks().load(), indexFile().write(index));
-    // Write the timeline after the block index. If a crash leaves an older timeline, startup reads
-    // the missing records from the log.
+    // Write the timeline after the block index. If a crash leaves an outdated timeline file, the
+    // next startup brings the timeline up to date by reading the .log file.
     Optional<SegmentTimeline> timeline = view().timeline();
     if (timeline.isPresent()) {
       TimelineFile.forLocalSegment(directory, baseOffset, indexIntervalBytes)

@@ -81,9 +81,9 @@ final class ResetPartitions {
     if (request.getTopicsCount() > 0) {
       return requestedPartitions(request.getTopicsList(), source, budget(limits));
     }
-    Group committed = referenceGroup(target, group);
-    if (committed.isEmpty()) {
-      String name = BadRequests.truncateForDisplay(committed.name());
+    Group reference = referenceGroup(target, group);
+    if (reference.isEmpty()) {
+      String name = BadRequests.truncateForDisplay(reference.name());
       throw WhenceException.of(
           ErrorReason.INVALID_ARGUMENT,
           "no such group: '"
@@ -98,8 +98,8 @@ final class ResetPartitions {
           "group",
           name);
     }
-    budget(limits).add(committed.offsetCount(), TOPICS);
-    return committed.partitions();
+    budget(limits).add(reference.offsetCount(), TOPICS);
+    return reference.partitions();
   }
 
   /**

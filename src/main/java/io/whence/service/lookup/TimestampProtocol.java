@@ -38,7 +38,7 @@ record TimestampProtocol(ResolveTimestampRequest original)
     implements HedgedRequests.Protocol<
         TimestampProtocol.Partition, List<TimestampProtocol.PeerRowResult>> {
   /**
-   * Identifies one query's result for one partition. {@code number} is the row's index in this
+   * A row is the result of one query for one partition. {@code number} is the row's index in this
    * node's {@link TimestampResults}.
    */
   record Row(QueryRows query, int number) {}
@@ -50,7 +50,7 @@ record TimestampProtocol(ResolveTimestampRequest original)
   record Partition(TopicInfo topic, int number, List<Member> replicas, List<Row> rows) {}
 
   /**
-   * The peer's result for one row, which is stored at {@code index} in each of the column arrays.
+   * The peer's result for one row. Its fields are stored at {@code index} in the column arrays.
    */
   record PeerRowResult(TimestampColumns columns, int index) {
     boolean isFailed() {

@@ -26,7 +26,7 @@ final class Rfc3339 {
 
   private Rfc3339() {}
 
-  /** Parses a timestamp with an offset, such as {@code 2024-03-09T14:00:00+08:00}. */
+  /** Parses a timestamp with a UTC offset, such as {@code 2024-03-09T14:00:00+08:00}. */
   static Instant instant(String text) {
     Matcher matcher = INSTANT.matcher(text);
     if (!matcher.matches()) {

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Batches the searches that one request makes in partitions hosted on other Whence nodes (peers). A
- * round is one exchange in which the queued searches are sent to the peers and their results are
+ * Batches a request's searches of partitions that are hosted on other Whence nodes (peers). A
+ * <i>round</i> is one exchange in which the queued searches are sent to the peers and their results are
  * received. Not thread-safe.
  */
 public final class PeerReplicas implements PeerViews {
@@ -38,8 +38,11 @@ public final class PeerReplicas implements PeerViews {
   private final Set<Key> brokerOnlyPartitions = new HashSet<>();
 
   private enum Mode {
+    /** See {@link PeerReplicas#oneRound}. */
     ONE_ROUND,
+    /** See {@link PeerReplicas#withIndependentSearches}. */
     PER_SEARCH,
+    /** See {@link PeerReplicas#pinned}. */
     PINNED
   }
 
@@ -69,7 +72,7 @@ public final class PeerReplicas implements PeerViews {
 
   /**
    * Returns views for searches that depend on earlier results. The peer pins (retains) its log
-   * snapshot between rounds. After the last search, the caller must call {@link #restartIfLost} to
+   * snapshot between rounds. After the last search, the caller must call {@link #resetIfSnapshotLost} to
    * check that no snapshot was lost.
    */
   public static PeerViews pinned(Peers peers) {

@@ -81,7 +81,8 @@ final class ExportFilter {
 
   /**
    * Sets the response fields that report which filter options were applied. Also reports how many
-   * records since the previous response could not be decoded or had no event time.
+   * records could not be decoded or had no event time, and resets these counts for the next
+   * response.
    */
   void report(ExportRecordsResponse.Builder response) {
     response

@@ -115,6 +115,7 @@ final class CompactionPass implements LeaderRecords {
     }
   }
 
+  /** Returns whether the replica was not truncated and the topic not recreated during this pass. */
   @Override
   public boolean isFromReplicatedLog() throws IOException {
     return initialTruncationCount == replica.truncations() && fetcher.isSameTopic(replica);

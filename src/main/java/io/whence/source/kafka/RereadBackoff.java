@@ -2,8 +2,8 @@ package io.whence.source.kafka;
 
 /**
  * Computes the delay between rereads of a compacted partition. A reread fetches the partition again
- * to find the records that compaction removed, and the delay grows for as long as rereads find no
- * removed records. All delays are expressed as a number of compaction check intervals. Not
+ * to find the records that compaction removed. The delay doubles after each reread that finds
+ * none. All delays are multiples of the interval at which Whence checks for compaction. Not
  * thread-safe.
  */
 final class RereadBackoff {

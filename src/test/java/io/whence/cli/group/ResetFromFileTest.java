@@ -195,7 +195,7 @@ class ResetFromFileTest extends CommandFixture {
           --apply --accept-fallback orders:0 | 0 | 2 | substituted the log end
           --apply --leave-out-fallbacks | 0 | 1 | skipped group 'g', orders partition 0
           """)
-  void kafkaCsvExportWithEmptyPartitionWarning_requiresConfirmingThatPartitionsOffset(
+  void kafkaCsvExportWithEmptyPartitionWarning_treatsOffsetOfEmptyPartitionAsFallback(
       String options, int exitCode, int planned, String message) throws IOException {
     System.setIn(
         new ByteArrayInputStream(

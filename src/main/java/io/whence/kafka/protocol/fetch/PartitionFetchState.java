@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fetcher's state for one partition. Confined to the I/O thread.
  *
- * <p>Invariant: a response is used only if it was requested for the current position. Whenever the
+ * <p>Invariant: a Fetch response is used only if its request started at the current position. Whenever the
  * position is reset, the <i>generation</i> number is incremented, and responses from earlier
  * generations are no longer delivered to the <i>feed</i>, the {@link PartitionFeed} callback that
  * stores the partition's records.
@@ -180,7 +180,7 @@ final class PartitionFetchState {
     }
   }
 
-  /** Starts a new generation, whose position must be read from the feed. */
+  /** Discards the position and starts a new generation. The feed must supply the new position. */
   void invalidatePosition() {
     generation++;
     position = null;
@@ -247,6 +247,7 @@ final class PartitionFetchState {
         this, generation, position, epoch.orElse(-1), target == broker ? null : replica);
   }
 
+  /** Converts a requested partition to Kafka's representation of a Fetch request entry. */
   PartitionData request(RequestedPartition requested, int maxBytes) {
     int lastEpoch = requested.position().lastEpoch();
     return new PartitionData(

@@ -21,7 +21,7 @@ record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
 
   /**
    * Restarts the rate measurement, so that it excludes the {@code stagedOffsetCount} offsets that
-   * an earlier run had already downloaded to the staging log.
+   * an earlier run had already staged, that is, downloaded but not yet added to the replica.
    */
   BackfillRange resumed(long stagedOffsetCount) {
     return new BackfillRange(
@@ -32,6 +32,8 @@ record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
    * Returns the number of offsets in the next chunk. Chunks get larger as the backfill proceeds,
    * because every chunk has a fixed cost: it adds a log segment, and its last Fetch response
    * includes records beyond the end of the chunk.
+   *
+   * @param firstOffset the replica's current first offset, at which the next chunk ends
    */
   long nextChunkSize(long firstOffset) {
     return Math.max(MIN_CHUNK_OFFSETS, Math.min(MAX_CHUNK_OFFSETS, endOffset - firstOffset));

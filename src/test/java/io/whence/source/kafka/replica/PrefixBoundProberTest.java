@@ -182,7 +182,7 @@ class PrefixBoundProberTest {
   }
 
   @Test
-  void unreplicatedRecordsNewerThanReplicatedOnes_sendsAtMostOneListOffsetsRequestPerRun() {
+  void unreplicatedRecordsNewerThanReplicatedOnes_sendsAtMostOneListOffsetsRequestPerCheck() {
     FakeLeaders.Log log = leaders.log(A);
     for (long i = 0; i < 500; i++) {
       log.add(1_000_000 + i * 1_000);
