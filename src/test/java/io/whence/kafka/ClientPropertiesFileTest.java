@@ -47,7 +47,7 @@ class ClientPropertiesFileTest {
   }
 
   @Test
-  void listingUnknownKeys_masksMalformedKeysThatCouldContainSecrets() {
+  void unknownKeys_malformedKey_isMaskedBecauseItMayContainASecret() {
     assertThat(
             ClientProperties.unknownKeys(
                 Set.of(

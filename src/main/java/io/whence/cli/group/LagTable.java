@@ -19,6 +19,10 @@ import io.whence.v1.PartitionLag;
 /**
  * Prints tables of consumer group lag, measured in offsets, records and time. Immutable.
  *
+ * <p>The <i>span</i> column is the time between the next unread record and the newest unread
+ * record. The <i>retention margin</i> column is the estimated time until retention can delete the
+ * next unread record.
+ *
  * @param showConsumers whether to show each partition's consumer and host
  */
 public record LagTable(OutputOptions output, TimeDisplay times, boolean showConsumers) {
@@ -66,7 +70,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
         + (group.getExists() || group.hasError() ? "" : noOffsetsSuffix);
   }
 
-  /** Prints one line for each group. */
+  /** Prints one row of totals for each group. */
   void printSums(LagReport report, String isolation) {
     printSource(report.lag(), isolation);
     TextTable table =

@@ -16,14 +16,14 @@ import java.util.TreeSet;
 public final class PartitionSet {
   private final Map<String, TreeSet<Integer>> topics = new LinkedHashMap<>();
 
-  public static PartitionSet of(List<TopicPartitions> scopes) {
+  public static PartitionSet of(List<TopicPartitions> selections) {
     PartitionSet set = new PartitionSet();
-    scopes.forEach(
-        scope ->
-            scope.getPartitionsList().forEach(partition -> set.add(scope.getTopic(), partition)));
-    scopes.stream()
-        .filter(scope -> scope.getPartitionsCount() == 0)
-        .forEach(scope -> set.topics.put(scope.getTopic(), new TreeSet<>()));
+    selections.forEach(
+        selection ->
+            selection.getPartitionsList().forEach(partition -> set.add(selection.getTopic(), partition)));
+    selections.stream()
+        .filter(selection -> selection.getPartitionsCount() == 0)
+        .forEach(selection -> set.topics.put(selection.getTopic(), new TreeSet<>()));
     return set;
   }
 

@@ -20,7 +20,7 @@ public final class OffsetsReplay {
   private final GroupsBuilder builder = new GroupsBuilder();
 
   /**
-   * Is notified of each record that stores the response to a commit request. Whence writes these
+   * A listener that is called for each record that stores the response to a commit request. Whence writes these
    * records so that it can deduplicate retried requests.
    */
   @FunctionalInterface

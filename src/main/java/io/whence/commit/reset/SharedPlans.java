@@ -8,9 +8,11 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Publishes and looks up offset reset plans through the state that the nodes of a Whence cluster
- * share, so that a plan created on one node can be applied on another. A standalone server has no
+ * Stores offset reset plans in the shared state of a Whence cluster and looks them up there, so
+ * that a plan created on one node can be applied on another. A standalone server has no
  * shared state and uses only its local plans. Each RPC creates its own instance. Immutable.
+ *
+ * @param brokerWait lets the RPC wait for broker responses without blocking a thread
  */
 public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerWait brokerWait) {
   private static final Logger LOG = Logger.getLogger("io.whence");

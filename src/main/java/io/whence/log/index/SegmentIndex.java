@@ -13,6 +13,7 @@ import java.util.List;
  *     empty
  * @param sizeBytes the indexed length of the .log file
  * @param blocks the block index, which for a sealed segment is usually in a file
+ * @param timestamps statistics about the timestamps of the segment's records
  * @param transactions each transaction's first data batch and marker, in offset order
  * @param headerMaxMs the largest timestamp in a batch header; negative if there is none
  * @param headerMaxOffset the last offset of the first batch with that timestamp

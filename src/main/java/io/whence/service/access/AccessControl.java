@@ -28,15 +28,15 @@ public final class AccessControl {
   private final LongSupplier nanoClock;
 
   /**
-   * Creates an instance. {@code policy} supplies the authenticator for the current access policy.
+   * Creates an instance. {@code authenticatorSupplier} supplies the authenticator for the current access policy.
    * It is null if the server has no access policy.
    */
   public AccessControl(
-      @Nullable Supplier<Authenticator> policy,
+      @Nullable Supplier<Authenticator> authenticatorSupplier,
       boolean readOnly,
       AuditLog audit,
       LongSupplier nanoClock) {
-    this.policy = policy;
+    this.policy = authenticatorSupplier;
     this.readOnly = readOnly;
     this.audit = audit;
     this.nanoClock = nanoClock;

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * One query of a ResolveTimestamp request, and the range of rows that it occupies in {@link
  * TimestampResults}. A row holds the query's result for one partition. Immutable.
  *
+ * @param target the log position that the query looks up
+ * @param topic the request's view of the queried topic
  * @param count the number of rows
  * @param partitionCount the topic's partition count, if known
  * @param error set if the whole query failed, in which case it has no rows

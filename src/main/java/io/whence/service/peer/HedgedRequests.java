@@ -36,6 +36,7 @@ public final class HedgedRequests<K, V> {
     /** Sends a request for the partitions, and returns their results in the same order. */
     CompletableFuture<List<V>> send(Peer peer, List<K> partitions, Duration timeout);
 
+    /** Returns false if any part of the result failed, so that another replica should be tried. */
     boolean isComplete(V result);
   }
 

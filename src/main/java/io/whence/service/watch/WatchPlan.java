@@ -84,7 +84,8 @@ record WatchPlan(
   }
 
   /**
-   * Refreshes the topics' cached metadata from the brokers if it is outdated. This blocks the
+   * If the source replicates a Kafka cluster, refreshes any outdated topic metadata from the
+   * brokers. This blocks the
    * worker thread only for a topic that has not been queried recently.
    */
   private static void checkTopics(

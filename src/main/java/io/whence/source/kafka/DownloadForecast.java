@@ -37,7 +37,10 @@ final class DownloadForecast {
 
   private final String source;
   private final PartitionAdminQueries queries;
+
+  /** Provides the timestamp from which each topic should be indexed. */
   private final IndexDemand demand;
+
   private final KafkaOptions options;
   private volatile Optional<String> startupWarning = Optional.empty();
 
@@ -50,8 +53,8 @@ final class DownloadForecast {
   }
 
   /**
-   * A partition's already indexed offsets, and the timestamp from which the partition should be
-   * indexed.
+   * The range of a partition's offsets that is already indexed, and the timestamp from which the
+   * partition should be indexed.
    */
   private record Replica(OffsetRange indexed, long fromMs) {
     OffsetSpec start() {

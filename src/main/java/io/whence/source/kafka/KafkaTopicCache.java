@@ -148,7 +148,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   @Override
   public synchronized void deleteIndex(String name, TopicId id) throws IOException {
     if (find(name).filter(topic -> topic.id().equals(id) && topic.isIndexed()).isPresent()) {
-      return; // A rebalance has just restarted the index.
+      return; // Keep the files, because the topic is indexed again after a rebalance.
     }
     released.closeTopic(id);
     for (int number : ReplicaDirectories.storedPartitions(directory, id, name)) {
@@ -227,7 +227,10 @@ final class KafkaTopicCache implements Indexer.Topics {
     return partitions().stream().filter(replica -> !replica.isUnsupported()).toList();
   }
 
-  /** Returns whether a partition was in the first listing. */
+  /**
+   * Returns whether a partition was in the first listing. Returns true if that listing has not
+   * arrived yet.
+   */
   boolean wasInFirstListing(TopicId topic, int partition) {
     Map<TopicId, Integer> counts = initialPartitionCounts;
     return counts == null || partition < counts.getOrDefault(topic, 0);
@@ -410,6 +413,10 @@ final class KafkaTopicCache implements Indexer.Topics {
     dropped.forEach(replica -> replica.log().notifyWatchers());
   }
 
+  /**
+   * Returns whether this node should keep a replica. A standby node does not own the partition, but
+   * keeps an up-to-date replica while an owner is offline or still catching up.
+   */
   private boolean isNeeded(FollowedPartition replica) {
     Role role = roles.of(replica.topicId(), replica.partition().partition());
     return role == Role.OWNER || (role == Role.STANDBY && replica.isCaughtUp());

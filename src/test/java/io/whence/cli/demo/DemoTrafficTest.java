@@ -22,7 +22,7 @@ class DemoTrafficTest {
   // hour is nearest and farthest.
   @ParameterizedTest
   @ValueSource(strings = {"2026-03-09T16:00:01Z", "2026-03-10T15:59:59Z", "2026-03-10T08:30:00Z"})
-  void generatedRecords_coverTheTimeRangeOfTheDemoQueriesWheneverTheDemoIsRun(Instant now) {
+  void demoStartedAtAnyTimeOfDay_generatesRecordsCoveringTheQueriedTimeRange(Instant now) {
     Map<Integer, List<Long>> times = timesByPartition(now);
     LocalDate day = DemoQueries.yesterday(now);
     ZoneId zone = ZoneId.of(DemoQueries.ZONE);

@@ -64,7 +64,7 @@ class ConditionalAppendTest {
   }
 
   @Test
-  void append_expectedOffsetAssumesSuccessOfAppendWhoseFsyncFailed_failsWithConflict() {
+  void append_expectedOffsetIsAfterBatchThatFailedToFlush_failsWithConflict() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory)) {
       testLog.append(1);
       testLog.disk.failForce("Input/output error");

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Divides a limited number of concurrent backfills (slots) evenly between topics. */
+/**
+ * Divides the available backfill slots evenly between topics. A backfill extends a partition's
+ * replica to older offsets, and each running backfill occupies one slot.
+ */
 final class FairSlots {
   private FairSlots() {}
 

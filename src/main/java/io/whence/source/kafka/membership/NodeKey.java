@@ -42,9 +42,8 @@ public final class NodeKey {
       throw new IllegalStateException("this JVM cannot generate P-256 keys", e);
     }
     fingerprint = fingerprintOf(key);
-    var unused =
-        sign(fingerprint); // Load the signature algorithm now, so that loading it does not block an
-    // event loop later.
+    // Load the signature algorithm now, so that loading it does not block an event loop later.
+    var unused = sign(fingerprint);
   }
 
   public String fingerprint() {

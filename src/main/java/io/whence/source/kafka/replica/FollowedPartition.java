@@ -129,12 +129,18 @@ public final class FollowedPartition implements PartitionFeed {
     return log;
   }
 
-  /** Stores event times in place of record timestamps. Call it before the first fetch. */
+  /**
+   * Makes the replica store event times instead of record timestamps. Must be called before the
+   * first fetch.
+   */
   public void storeEventTime(EventTimeBatches batches) {
     eventTimeConverter = batches;
   }
 
-  /** Returns whether the log's timestamps can be compared with the leader's. */
+  /**
+   * Returns whether the log stores Kafka's record timestamps rather than event times. Only record
+   * timestamps can be compared with the leader's.
+   */
   public boolean hasRecordTimestamps() {
     return eventTimeConverter == null;
   }

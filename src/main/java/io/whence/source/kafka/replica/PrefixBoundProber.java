@@ -34,7 +34,10 @@ import java.util.function.Supplier;
  * Confined to the executor's single thread.
  */
 public final class PrefixBoundProber {
-  /** More rounds than any search needs, provided that the replica does not grow. */
+  /**
+   * The maximum number of rounds in one pass. No search needs this many, provided that the replica
+   * does not grow.
+   */
   private static final int MAX_ROUNDS = 150;
 
   private final Leaders leaders;
