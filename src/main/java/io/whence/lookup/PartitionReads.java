@@ -51,6 +51,8 @@ public final class PartitionReads {
 
   private @Nullable TopicReads lastTopic;
   private int deferredCount;
+
+  /** Whether a partition was deferred without a provisional result. */
   private boolean hasOutdatedPartitions;
 
   /** The confirmation that was started. It is reset to null when another partition is deferred. */
@@ -265,8 +267,8 @@ public final class PartitionReads {
   }
 
   /**
-   * Returns the maximum staleness at which a record that was found needs no confirmation, or -1 if
-   * a result for this position always needs a confirmation.
+   * Returns a staleness limit. If the replica is within this limit, a lookup that finds a record
+   * needs no confirmation. Returns -1 if a result for this position always needs a confirmation.
    */
   public long maxStalenessWithoutConfirmationMs(Position position) {
     return freshness.maxStalenessWithoutConfirmationMs(position);

@@ -52,7 +52,7 @@ public final class BatchStripper {
   /** Truncates the output to {@code endPosition} bytes. */
   public void truncateTo(int endPosition) {
     if (endPosition < 0 || endPosition > size) {
-      throw new IllegalArgumentException("end " + endPosition + " of " + size + " bytes");
+      throw new IllegalArgumentException("cannot truncate " + size + " bytes to " + endPosition);
     }
     size = endPosition;
   }

@@ -53,7 +53,7 @@ class AccessControlTest {
   }
 
   @Test
-  void listCallsWithRestrictedAccess_omitUnauthorizedSourcesTopicsAndGroups() {
+  void listingWithRestrictedAccess_omitsUnauthorizedSourcesTopicsAndGroups() {
     assertThat(
             List.of(
                 user.ok("ListTopics", ""),
@@ -159,7 +159,7 @@ class AccessControlTest {
   }
 
   @Test
-  void changingGroupWithOnlyLookupPermission_isDenied() {
+  void modifyingGroupWithOnlyLookupPermission_isDenied() {
     server.grant(
         "permissions: [reset, admin], sources: a, topics: '*'",
         "permissions: lookup, " + USER_SCOPE);

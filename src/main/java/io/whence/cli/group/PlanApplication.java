@@ -24,11 +24,11 @@ record PlanApplication(Client client, Watch.Pause pause) {
   private static final int MAX_ATTEMPTS = 5;
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
 
-  /** The gRPC status codes with which a call can fail even though the server applied the plan. */
+  /** If a call fails with one of these gRPC status codes, the plan may still have been applied. */
   private static final Set<String> AMBIGUOUS_STATUSES =
       Set.of("DEADLINE_EXCEEDED", "UNAVAILABLE", "CANCELLED", "UNKNOWN", "INTERNAL");
 
-  /** The error reasons with which a call can fail even though the server applied the plan. */
+  /** If a call fails with one of these error reasons, the plan may still have been applied. */
   private static final Set<String> AMBIGUOUS_REASONS = Set.of("", "DEADLINE_EXCEEDED", "INTERNAL");
 
   /**

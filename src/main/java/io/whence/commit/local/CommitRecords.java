@@ -82,6 +82,12 @@ final class CommitRecords {
     return records;
   }
 
+  /**
+   * Returns the record that stores the response to a commit, so that a retry with the same request
+   * ID receives the same response.
+   *
+   * @param fingerprint a hash of the request, used to detect a different request that reuses the ID
+   */
   static SourceRecord responseRecord(
       CommitRequest request, CommitValidation validation, long fingerprint, long nowMs) {
     byte[] group = request.group().getBytes(StandardCharsets.UTF_8);

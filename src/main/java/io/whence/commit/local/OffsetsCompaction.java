@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Selects the records to keep when a {@code __consumer_offsets} partition is compacted:
  *
  * <ul>
- *   <li>for each committed offset, the latest record and the records of the most recent changes
+ *   <li>for each group and partition, the latest commit and a limited history of earlier changes
  *   <li>recent tombstones
  *   <li>commit responses that are still needed to deduplicate retried requests
  *   <li>all records of other types
@@ -100,7 +100,7 @@ final class OffsetsCompaction implements RecordRetentionFilter {
   /**
    * Scans a log to find the records to keep.
    *
-   * @param historyLimit the number of changes to keep per offset
+   * @param historyLimit the number of changes to keep for each group and partition
    * @param requestWindowMs the deduplication window
    * @param nowMs the current time, in epoch milliseconds
    */

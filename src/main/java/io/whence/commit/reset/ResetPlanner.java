@@ -80,15 +80,15 @@ public final class ResetPlanner {
             (partition, log) -> cacheTopicIdAndBounds(lookups, partition, log))
         .chain(
             logs -> {
-              if (!(request.target() instanceof ResetTarget.OfSourceGroup other)) {
+              if (!(request.target() instanceof ResetTarget.OfSourceGroup sourceGroup)) {
                 return planAll(request, lookups, logs::of, null, exceptionHandler);
               }
               // The offsets are copied from a group in another source (such as a mirrored cluster).
               // Take that source's snapshot after the snapshots of the target logs, so that it
               // contains every record that has been mirrored into the target logs.
               return GroupOffsetTranslator.open(
-                      request, source, other, lookups.forOtherSource(other.source()))
-                  .chain(finder -> planAll(request, lookups, logs::of, finder, exceptionHandler));
+                      request, source, sourceGroup, lookups.forOtherSource(sourceGroup.source()))
+                  .chain(translator -> planAll(request, lookups, logs::of, translator, exceptionHandler));
             });
   }
 
@@ -107,14 +107,14 @@ public final class ResetPlanner {
       ResetRequest request,
       PartitionLookups lookups,
       Function<TopicPartition, PartitionAccess> logs,
-      @Nullable GroupOffsetTranslator sourceGroup,
+      @Nullable GroupOffsetTranslator translator,
       PlanningExceptionHandler exceptionHandler) {
     PartitionPlanner planner =
         new PartitionPlanner(
             request,
             lookups.reads(),
             logs,
-            new TargetFinder(request.target(), sourceGroup),
+            new TargetFinder(request.target(), translator),
             clock.millis());
     return lookups
         .run(

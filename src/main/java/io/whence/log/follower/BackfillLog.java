@@ -163,6 +163,10 @@ public final class BackfillLog {
     }
   }
 
+  /**
+   * Returns a copy of the batch without the records at or after {@code endOffset}. Throws a
+   * corruption error if the batch is invalid.
+   */
   private ByteBuffer truncateToRange(RecordBatch batch) {
     Optional<BatchFault> fault =
         BatchValidator.fault(batch, batch.sizeInBytes(), FollowPosition.NO_EPOCH);

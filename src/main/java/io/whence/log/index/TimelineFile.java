@@ -20,11 +20,12 @@ import java.util.Optional;
  * from the log, so it is rebuilt if it is missing, stale or corrupt, or has an unknown format
  * version. Thread-safe.
  *
- * <p>Version 1 does not store every record of a segment with out-of-order timestamps. {@link
- * #upgrade} writes the complete timeline to a second file, so that an older release can still use
- * the version 1 file.
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. The <i>summary</i> holds the
+ * segment's offsets, size and statistics.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * <p>In format version 1, the timeline omits some records if the segment has out-of-order
+ * timestamps. {@link #upgrade} writes the complete timeline to a second file, so that an older
+ * release can still use the version 1 file.
  *
  * <pre>
  * int32  magic "WHTL"            int32  version 2

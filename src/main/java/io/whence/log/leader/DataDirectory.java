@@ -111,7 +111,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
 
   /**
    * Durably replaces the topic list after a topic deletion. If the disk is full, the write uses the
-   * space that {@link Reserve} has set aside.
+   * space of a placeholder file that is kept for this purpose (see {@link Reserve}).
    */
   public void writeTopicsAfterDeletion(Iterable<TopicsFile.Entry> entries) throws IOException {
     diskReserve.write(() -> topics.write(entries));

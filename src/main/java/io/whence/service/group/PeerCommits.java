@@ -36,6 +36,7 @@ public record PeerCommits(Peers peers, LogSource source) implements CommitTransp
   }
 
   public static Uni<BytesValue> serve(BytesValue request, CallScope scope) {
+    // The scope of a call from a peer contains only one source, which the empty name selects.
     GroupOffsets offsets = scope.groupOffsets(scope.source(""));
     return Uni.createFrom()
         .completionStage(

@@ -47,6 +47,7 @@ public record ChangeBarrier<Q extends Message>(
 
   /** Handles the notification from the node that made the change. */
   public Empty receive(Q change, CallScope scope) {
+    // The scope of a call from a peer contains only one source, which the empty name selects.
     await(change, scope.source(""), scope);
     return Empty.getDefaultInstance();
   }
@@ -79,13 +80,14 @@ public record ChangeBarrier<Q extends Message>(
     }
   }
 
+  /** Notifies the worker pool that this thread will block, so that it can run another task. */
   private static @Nullable KafkaWait beginWait() {
     try {
       return KafkaWait.begin();
     } catch (WhenceException overloaded) {
-      // Too many workers are already waiting for Kafka. Wait anyway, without releasing this
-      // thread's
-      // slot in the worker pool, because a completed write must not be reported as rejected.
+      // Too many workers are already waiting for Kafka. Wait anyway, without letting the worker pool
+      // run another task in the meantime, because a completed write must not be reported as
+      // rejected.
       return null;
     }
   }

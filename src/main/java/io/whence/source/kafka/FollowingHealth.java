@@ -38,7 +38,7 @@ final class FollowingHealth {
   /**
    * Returns the current health.
    *
-   * @param hasMetadata whether the topics were listed since startup
+   * @param hasMetadata whether the cluster's topic list has been fetched since startup
    * @param replicasOpened whether the replicas of those topics have been opened
    * @param problem why a topic is not being replicated, or null
    */
@@ -64,8 +64,8 @@ final class FollowingHealth {
   }
 
   /**
-   * Returns the health of a source that has listed its topics and serves unindexed partitions from
-   * the brokers. A replica that is still catching up does not affect the health.
+   * Returns the health of a source that has fetched the topic list and serves unindexed partitions
+   * from the brokers. A replica that is still catching up does not affect the health.
    */
   SourceHealth evaluateWithBrokerFallback(
       boolean reachable, @Nullable String problem, List<FollowedPartition> partitions) {
@@ -142,6 +142,7 @@ final class FollowingHealth {
         newestFaultAgeMs = Math.min(newestFaultAgeMs, TimeUnit.NANOSECONDS.toMillis(faultAgeNanos));
       }
       largestStalenessMs = Math.max(largestStalenessMs, stalenessMs);
+      // The time since the replica was last checked for records that Kafka has compacted away.
       long checkAgeMs = partition.compaction().ageMs(System.nanoTime());
       if (checkAgeMs != CompactionStatus.UNCHECKED) {
         compactionAgeMs = Math.max(compactionAgeMs, checkAgeMs);

@@ -133,7 +133,7 @@ class LagProgressTest {
   }
 
   @Test
-  void smallFetchByteLimit_repeatedPollsFindTimeLagOfAllPartitionsThenStopFetching() {
+  void smallScanBudget_timeLagIsComputedOverSeveralPollsAndThenCached() {
     for (int i = 0; i < 9; i++) {
       commit("g" + i, 0, 100 * i);
       commit("same-as-g" + i, 0, 100 * i);

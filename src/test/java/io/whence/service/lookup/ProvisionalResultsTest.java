@@ -102,7 +102,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void replicaChangesDuringLogEndCheck_allItsLookupsAreRepeated() {
+  void replicaChangesDuringLogEndCheck_lookupsOnThatReplicaAreRepeated() {
     send(answers, query("followed", 1, 0), atOrBefore("followed", 1, 2));
 
     replicate(0, T + 2);

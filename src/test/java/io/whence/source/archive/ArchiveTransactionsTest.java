@@ -92,7 +92,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void transactionBeginningInExistingSegment_lastStableOffsetIsItsFirstOffset() throws IOException {
+  void openTransactionStartedInRetainedSegment_lastStableOffsetIsItsFirstOffset() throws IOException {
     write(
         0,
         batch(0).record(100).build(),

@@ -195,7 +195,7 @@ class TopicRefreshTest {
   }
 
   @Test
-  void clusterWithoutVisibleTopics_hasAWarningUntilOneAppears() {
+  void clusterWithoutVisibleTopics_warnsUntilATopicAppears() {
     empty.set(true);
     unreachable.set(false);
     refresh.start();
