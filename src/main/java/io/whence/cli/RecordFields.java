@@ -30,6 +30,7 @@ final class RecordFields {
   static void printHint(
       Client client, TopicSummary topic, EventTimeReport report, OutputOptions output) {
     List<EventTimeSample> samples = report.samples();
+    // A sample has one difference (timestamp minus event time) per record with a usable event time.
     if (samples.isEmpty() || samples.stream().anyMatch(sample -> !sample.differences().isEmpty())) {
       return;
     }

@@ -27,7 +27,7 @@ final class LagCells {
 
   /**
    * Returns whether at least one partition has a known lag. If none does, the total lag is unknown
-   * rather than 0.
+   * rather than 0. A partition is "stale" if its topic was deleted or recreated.
    */
   static boolean isKnown(LagSum sum) {
     return sum.getPartitionCount()
@@ -41,7 +41,8 @@ final class LagCells {
   /**
    * Returns whether the span is missing for any partition with unread records. A partition that
    * lacks a record count may still have a span, because the server can sometimes determine the span
-   * without counting the records.
+   * without counting the records. The group's summary reports the number of partitions that lack a
+   * record count as "uncounted".
    */
   static boolean isSpanUnknown(GroupLag group) {
     return group.getPartitionsList().stream().anyMatch(LagCells::lacksTimestamp)

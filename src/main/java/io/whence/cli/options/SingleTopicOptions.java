@@ -34,17 +34,17 @@ public final class SingleTopicOptions {
   }
 
   private TopicPartitions topicPartitions() {
-    List<TopicPartitions> scopes = options.parseTopics(Stream.ofNullable(argument).toList());
-    if (scopes.size() != 1) {
+    List<TopicPartitions> topics = options.parseTopics(Stream.ofNullable(argument).toList());
+    if (topics.size() != 1) {
       throw new BadInputException(
           "--topic", "specify exactly one topic, as an argument or with --topic");
     }
     if (!options.partitions().isEmpty()
-        && !options.partitions().equals(scopes.get(0).getPartitionsList())) {
+        && !options.partitions().equals(topics.get(0).getPartitionsList())) {
       throw new BadInputException(
           "--partition",
           "--partition contradicts the partition list in TOPIC:LIST; remove one of them");
     }
-    return scopes.get(0);
+    return topics.get(0);
   }
 }

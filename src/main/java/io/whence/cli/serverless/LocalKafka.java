@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  * nothing on disk. Not thread-safe.
  */
 final class LocalKafka implements LocalSource {
+  /** Long enough to be effectively unlimited for a CLI command. */
   private static final Duration UNLIMITED = Duration.ofDays(1);
+
   private static final long PROBE_AFTER_MS = 1000;
   private static final int MAX_REQUEST_IDS = 100;
   private static final long SMALL_HEAP_BYTES = 640L << 20;
@@ -111,8 +113,8 @@ final class LocalKafka implements LocalSource {
     return new KafkaOptions(
         Path.of("unused"),
         settings.get(),
-        new KafkaOptions.Topics(topics, Pattern.compile("(?!)")),
-        new StartPoint.Never(),
+        new KafkaOptions.Topics(topics, Pattern.compile("(?!)")), // Excludes no topics.
+        new StartPoint.Never(), // Disables replication.
         new KafkaOptions.Timing(Duration.ZERO, requestTimeout, UNLIMITED, UNLIMITED),
         1,
         new KafkaOptions.Resources(

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * Finds offsets that the broker had but that are missing from the archive (the copy of its log
  * directory). An offset gap alone does not prove that data is missing, because compaction and
  * retention also leave gaps. This class therefore reports offsets as missing only if a checkpoint
- * shows that the broker had them, or if an index file exists without its segment.
+ * shows that the broker had them, or if an index file exists without its segment. Each missing
+ * range is reported as a {@link Damage}, which describes what was expected and what was found.
  */
 final class MissingSegments {
   private final Path directory;

@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
  * A partition log for which this server is the leader. Concurrent appends share one fsync. Readers
  * use {@link #snapshot} and never block. Thread-safe.
  *
- * <p>Invariants: everything below the published high watermark is durable; a failed batch is
- * truncated before the next append.
+ * <p>Invariants: everything below the high watermark that readers see is durable; a batch whose write
+ * failed is truncated before the next append.
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
@@ -98,7 +98,7 @@ public final class PartitionLog {
   }
 
   /**
-   * Registers a listener that runs when newly published records may have a timestamp at or after
+   * Registers a listener that runs when records that have just become readable may have a timestamp at or after
    * {@code targetMs}, and when the log is {@linkplain #closeForDeletion closed for deletion}. Take
    * the {@link #snapshot} after registering, to avoid missing records.
    *
@@ -216,15 +216,15 @@ public final class PartitionLog {
    * Compacts and merges the sealed segments before the first corrupt one, preserving offsets.
    * Appends and reads continue; a second compaction waits for the first.
    *
-   * @param recordKeeper decides which records to keep, and is called once per record in offset
+   * @param filter decides which records to keep, and is called once per record in offset
    *     order. It may drop a record only if a newer, durable record supersedes it.
    * @return the number of removed records
    * @throws IOException if compaction fails; segments not yet replaced are unchanged
    * @throws WhenceException {@code DAMAGED_LOG} if compaction finds new corruption, in which case
    *     segments not yet replaced are also unchanged; {@code DRAINING} if the log is closed
    */
-  public long compact(RecordRetentionFilter recordKeeper) throws IOException {
-    long removed = compactor.compact(recordKeeper);
+  public long compact(RecordRetentionFilter filter) throws IOException {
+    long removed = compactor.compact(filter);
     trimLoadedTimeline();
     return removed;
   }
@@ -252,15 +252,17 @@ public final class PartitionLog {
   }
 
   private void trimActiveTimeline(SegmentView firstSegment, long logStartOffset) {
-    long exactFromOffset =
+    // A timeline may omit records whose timestamps do not exceed an earlier record's. Once that
+    // earlier record is deleted, they can become lookup results, so they must be read again.
+    long validFromOffset =
         firstSegment.timeline().orElse(SegmentTimeline.EMPTY).firstExactOffset(logStartOffset);
-    LogStartTrim.rereadRecords(firstSegment, logStartOffset, exactFromOffset)
+    LogStartTrim.rereadRecords(firstSegment, logStartOffset, validFromOffset)
         .ifPresent(
             rereadRecords -> {
               synchronized (lock) {
                 if (!writer.isStopped()
                     && segments.trimActiveTimeline(
-                        logStartOffset, exactFromOffset, rereadRecords)) {
+                        logStartOffset, validFromOffset, rereadRecords)) {
                   writer.publish();
                 }
               }

@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  *
  * @param rpc the method name
  * @param serverTimeMs the server's clock when the request arrived, in epoch milliseconds
+ * @param brokerWait lets the call wait for broker responses without blocking a thread
+ * @param access checks the caller's permissions
+ * @param peers the connections to the other Whence nodes
  * @param currentLoop returns the calling thread's event loop, or any event loop if the thread has
  *     none
  */

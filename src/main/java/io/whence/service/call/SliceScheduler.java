@@ -42,7 +42,7 @@ final class SliceScheduler {
 
   /**
    * Resumes a small task that was waiting for a broker's response. The task's next time slice runs
-   * immediately, without being pending.
+   * immediately, without being queued.
    */
   private void resume(PendingTask pending, EventLoop loop) {
     if (!pending.claim()) {

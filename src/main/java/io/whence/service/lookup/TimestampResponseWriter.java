@@ -15,7 +15,9 @@ final class TimestampResponseWriter {
   /** The number of rows to encode between checks of whether to yield the event loop. */
   private static final int ROWS_PER_YIELD_CHECK = 8;
 
+  /** The reusable buffers that hold the results, the encoder and the counts for metrics. */
   private final Workspace workspace;
+
   private final List<QueryRows> queries;
   private final boolean columnar;
   private int nextQuery;

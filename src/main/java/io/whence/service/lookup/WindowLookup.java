@@ -33,7 +33,9 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one ResolveWindow request, which maps time windows to offset ranges. Not thread-safe.
+ * Executes one ResolveWindow request, which maps time windows to offset ranges. Each result is
+ * wrapped in {@link Bounded}, because it may be inexact if a scan of the broker's log stops early.
+ * Not thread-safe.
  */
 final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResolution>> {
   private final PartitionResolver resolver;

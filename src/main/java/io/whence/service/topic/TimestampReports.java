@@ -66,6 +66,9 @@ final class TimestampReports {
                 report
                     .addEffects(TimestampEffect.TIMESTAMP_EFFECT_RETENTION_HELD)
                     .setRetentionHeldFromOffset(offset));
+    // Future timestamps make lookups and watches match a time that has not arrived yet. Records
+    // without a timestamp cannot be found by time. Out-of-order timestamps make a time window's
+    // offset range include records from outside the window.
     addEffectIfAny(survey.future(), TimestampEffect.TIMESTAMP_EFFECT_REACHED_EARLY, report);
     addEffectIfAny(survey.missing(), TimestampEffect.TIMESTAMP_EFFECT_NOT_FOUND_BY_TIME, report);
     addEffectIfAny(survey.outOfOrder(), TimestampEffect.TIMESTAMP_EFFECT_MIXED_RANGES, report);
@@ -119,10 +122,10 @@ final class TimestampReports {
           : OptionalLong.empty();
     }
 
-    private boolean blocksRetention(TimestampHealth times, long nowMs) {
-      return times.maxTimestampMs().isEmpty()
-          ? times.recordCount() > 0
-          : futureTimestampsBlockDeletion && times.maxMs() > nowMs;
+    private boolean blocksRetention(TimestampHealth timestamps, long nowMs) {
+      return timestamps.maxTimestampMs().isEmpty()
+          ? timestamps.recordCount() > 0
+          : futureTimestampsBlockDeletion && timestamps.maxMs() > nowMs;
     }
   }
 }

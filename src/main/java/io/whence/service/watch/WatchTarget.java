@@ -105,6 +105,7 @@ final class WatchTarget {
     try {
       return Optional.of(source.snapshot(partition));
     } catch (WhenceException e) {
+      // NOT_FOLLOWED means that the requested data is not replicated on this node.
       boolean willBeIndexed =
           e.reason() == ErrorReason.NOT_FOLLOWED
               && source.indexesOnDemand(lookup.timestampMs())

@@ -17,7 +17,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** A topic of an archive, which is a broker's log directories opened read-only. Immutable. */
+/** A topic in an archive (a broker's log directories, opened read-only). Immutable. */
 final class ArchivedTopic implements PartitionLogs {
   private static final int MAX_PARTITIONS_IN_WARNING = 10;
 

@@ -41,13 +41,13 @@ final class SourceStatistics implements KafkaStatistics {
 
   SourceStatistics(
       KafkaTopicCache topics,
-      IndexDemand demand,
+      IndexDemand indexDemand,
       DownloadLedger downloads,
       TopicSurvey survey,
       ReportThreads threads,
       InstantSource clock) {
     this.topics = topics;
-    this.demand = demand;
+    this.demand = indexDemand;
     this.downloads = downloads;
     this.survey = survey;
     this.threads = threads;
@@ -61,6 +61,9 @@ final class SourceStatistics implements KafkaStatistics {
 
   @Override
   public boolean isIndexed(String topic) {
+    // A topic that is selected for indexing counts even if this node has no replica of it. The
+    // exception is a topic that has local replicas, none of whose leaders support replication by
+    // Whence.
     return topics
         .find(topic)
         .filter(found -> demand.includes(found.id()))

@@ -30,7 +30,7 @@ class GroupOutputTest extends CommandFixture {
   }
 
   @Test
-  void formulaLikeGroupName_isEscapedInCsvButNotInKafkaCompatibleCsv() {
+  void groupNameResemblingSpreadsheetFormula_isEscapedInCsvButNotInKafkaCompatibleCsv() {
     server.answer(offsets("=1+1")).answer(offsets("=1+1"));
 
     assertThat(run("offsets", "=1+1", "--group", "g", "--format", "csv")).isZero();

@@ -167,7 +167,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void replayStreamsGroupRecords_restoresGroupTypeAndMemberCount() {
+  void replayingKafkaStreamsGroupRecords_restoresGroupTypeAndMemberCount() {
     GroupsBuilder builder = new GroupsBuilder();
     builder.add(0, key("0011 0001 67"), new byte[0], List.of());
     builder.add(1, key("0013 0001 67 0001 6d"), new byte[0], List.of());

@@ -148,7 +148,7 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @CsvSource({"0:5 1:5 2:7, true", "0:5 1:5 4:7, true", "0:5 2:5 4:7, false"})
-  void countRecords_legacyFileFormat_scansLogOnlyIfEqualTimestampsSpanOffsetGap(
+  void countRecords_legacyFileFormat_scansLogOnlyIfOffsetGapIsBetweenEqualTimestamps(
       String records, boolean fromMemory) throws IOException {
     try (TestLogs.Loaded loaded = new WrittenLog(directory).write(records).load()) {
       SegmentView view = loaded.log().segment(0);
@@ -182,7 +182,7 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"older", "missing", "damaged"})
-  void recovery_activeSegmentTimelineFileStaleMissingOrCorrupt_rebuildsIt(String kind)
+  void recovery_staleMissingOrCorruptTimelineFileOfActiveSegment_isRebuilt(String kind)
       throws IOException {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "index.interval.bytes", 100)) {
       testLog.checkpointBytes = 500;

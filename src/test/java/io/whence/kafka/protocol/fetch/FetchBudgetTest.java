@@ -27,7 +27,7 @@ class FetchBudgetTest {
   }
 
   @Test
-  void kafkaClientConfig_canLowerFetchSizesAndRaiseTimeoutButNotTheReverse() {
+  void kafkaClientConfig_canOnlyLowerFetchSizesAndOnlyRaiseTimeout() {
     assertThat(limits("fetch.max.bytes", "99000000", 1)).isEqualTo(FetchLimits.DEFAULT);
     assertThat(limits("fetch.max.bytes", "1000", 5).maxBytes()).isEqualTo(1000);
     assertThat(limits("max.partition.fetch.bytes", "500", 5).partitionMaxBytes()).isEqualTo(500);
