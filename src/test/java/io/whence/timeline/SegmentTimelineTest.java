@@ -335,7 +335,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void indexOfOrderedTimestampsOrIndexReducedForLookups_usesUnderTwoBytesPerRecord() {
+  void orderedTimestampsOrLookupOnlyIndex_useLessThanTwoBytesPerRecord() {
     Random random = new Random(SEED);
     assertThat(bytesPerRecord(i -> i)).isLessThan(1.1);
     long[] ms = new long[1];

@@ -66,6 +66,7 @@ class GrpcTls {
     return Optional.ofNullable(configuration).map(GrpcTlsConfiguration::context);
   }
 
+  /** Returns the client context for connections to other Whence nodes, or empty without TLS. */
   Optional<SslContext> peerContext() {
     return Optional.ofNullable(configuration).map(GrpcTlsConfiguration::peerContext);
   }

@@ -7,8 +7,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The command-line options that determine which offsets an export or replay searches for the
- * records of a time window. Populated by picocli.
+ * The command-line options that control how the export and replay commands find the records of a
+ * time window. Populated by picocli.
  */
 final class SearchOptions {
   @Option(

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 /**
  * Prints consumer group lag as CSV. Existing scripts depend on the column layout, so columns that
  * were added in later releases come last and appear only with --wide. Immutable.
+ *
+ * <p><i>Staleness</i> is the age of the next unread record. <i>Span</i> is the difference between
+ * that record's timestamp and the largest timestamp among the unread records.
  */
 record LagCsv(OutputOptions output, boolean wide) {
   private static final String FORECAST_COLUMNS = ",trend,catch_up_ms,retention_margin_ms";

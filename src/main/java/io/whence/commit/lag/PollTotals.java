@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 /** Sums the per-partition results of one consumer lag poll by group and topic. Not thread-safe. */
 final class PollTotals {
   private static final String SCAN_BUDGET_EXCEEDED_MESSAGE =
-      "fetching the next unread records exceeds the poll's scan-budget, so later polls continue;"
+      "fetching the next unread records exceeds the poll's scan-budget, so later polls will fetch the rest;"
           + " if this persists, raise scan-budget or poll fewer groups";
   static final String NO_TIMESTAMP_MESSAGE =
       "a group's next unread record has no timestamp or usable event time, so its time lag is unknown; 'whence lag' shows the partition";

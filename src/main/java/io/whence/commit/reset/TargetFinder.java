@@ -62,7 +62,6 @@ final class TargetFinder {
       case FOUND -> {
         TargetOffset match =
             TargetOffset.hit(found.offset(), "the first record at or after " + time);
-        // startCut() means that deleted records below the log start could have changed the result.
         yield found.affectedByDeletion()
             ? match.withWarning(deletedRecordsWarning(found.bounds(), time))
             : match;

@@ -9,7 +9,7 @@ import io.whence.record.RecordCursor;
 import java.util.BitSet;
 
 /**
- * Describes which records of a segment compaction will remove. Not modified after {@link #of}
+ * Describes the records that compaction will remove from a segment. Not modified after {@link #of}
  * returns.
  *
  * @param removedRecords the records to remove, by zero-based index among the segment's data records

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that did not finish in its first time slice on the event loop. Until it ends, the task is
+ * A task that did not finish in its first time slice, the short period for which a task may run on
+ * the event loop before it must yield. Until it ends, the task is
  * either queued or <i>claimed</i>, which means that one thread has exclusive ownership of it. Its
  * request counts against the connection's memory quota during that time. When a queued task is
  * cancelled, it ends immediately. It also drops its references to the request and its buffers, so

@@ -14,7 +14,10 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 
-/** Identifies the broker that serves a group, a transactional ID or partition 0 of a topic. */
+/**
+ * Identifies the broker to send a request to: the coordinator of a group or transactional ID, or the
+ * leader of partition 0 of a topic (the only partition that {@link PartitionClient} uses).
+ */
 record Route(Kind kind, String name) {
   enum Kind {
     GROUP,

@@ -26,7 +26,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Keeps the replicas consistent with the {@link IndexDemand}. It opens replicas for queried topics,
+ * Keeps the replicas consistent with the {@link IndexDemand}, which specifies the topics to index and
+ * the timestamp from which to index each one. The indexer opens replicas for queried topics,
  * extends them to older offsets (backfill) and applies index retention. Thread-safe; one background
  * thread does all I/O.
  */
@@ -96,8 +97,8 @@ public final class Indexer {
   }
 
   /**
-   * Restores the stored lookup history and starts the indexer thread. Call it before the first
-   * query.
+   * Restores the saved state of on-demand indexing and starts the indexer thread. Call it before the
+   * first query.
    */
   public void start() {
     if (demand.isOnDemand()) {

@@ -13,8 +13,8 @@ import java.util.Map;
  * @param startedMs the start time of the node's process; if both or neither of two conflicting
  *     nodes were admitted, the node that started earlier takes precedence
  * @param settings the settings that must be equal on all nodes
- * @param demand for each topic that is indexed on demand, the timestamp from which the node indexes
- *     it
+ * @param demand the timestamp from which the node indexes each topic that is indexed on
+ *     demand
  */
 record Candidate(
     Node node,

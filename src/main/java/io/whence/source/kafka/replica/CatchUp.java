@@ -60,7 +60,13 @@ public final class CatchUp {
     }
   }
 
-  /** {@code leaders} is the fallback for the partitions that {@code logEnds} cannot handle. */
+  /**
+   * Creates an empty check.
+   *
+   * @param logEnds starts the high watermark lookups of the given batches
+   * @param leaders looks up high watermarks with the admin client when {@code logEnds} cannot get
+   *     them quickly
+   */
   public CatchUp(
       Consumer<List<LogEndBatch>> logEnds, Leaders leaders, Duration timeout, BrokerWait wait) {
     this.logEnds = logEnds;
@@ -184,6 +190,7 @@ public final class CatchUp {
       oldestSyncNanos =
           previousSyncNanos - oldestSyncNanos < 0 ? previousSyncNanos : oldestSyncNanos;
     }
+    // Notify the watchers, because they may have rejected one of these replicas as too stale.
     if (pending.states[0].wasTooStale(oldestSyncNanos, System.nanoTime())) {
       reached.stream().forEach(entry -> pending.replica(entry).log().notifyWatchers());
     }
@@ -230,8 +237,7 @@ public final class CatchUp {
     targetOffsets.keySet().forEach(FollowedPartition::wakeFetcher);
     return wait.await(deadline.remaining(), () -> fetches, futures -> futures)
         // If the server is too overloaded to wait, skip the wait. Only the partitions that are
-        // still
-        // lagging will then fail.
+        // still lagging will then fail.
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithNull()
         .eventually(() -> fetches.forEach(future -> future.complete(null)));

@@ -121,7 +121,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void indexExpiredWhileServerWasDown_isDeletedThenRebuiltOnNextLocalOnlyQuery()
+  void indexExpiredWhileServerWasDown_isDeletedThenRebuiltByQueryThatForbidsBrokerFallback()
       throws IOException {
     FollowedTopic topic = topics.add("orders", 3);
     demand.files().write(topic.id(), new StoredDemand(FROM_MS, false, nowMs - DAY_MS, 0));
@@ -217,7 +217,7 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void indexStateReceivedFromAnotherNode_preservesThePinnedFlag(@TempDir Path other)
+  void indexStateReceivedFromAnotherNode_preservesWhetherIndexWasStartedManually(@TempDir Path other)
       throws IOException {
     FollowedTopic pinned = topics.add("pinned", 1);
     FollowedTopic queried = topics.add("queried", 1);

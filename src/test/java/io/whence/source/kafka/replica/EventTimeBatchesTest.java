@@ -50,7 +50,7 @@ class EventTimeBatchesTest {
   }
 
   @Test
-  void convert_copiesControlBatchCorruptBatchAndHeaderOfPartialBatchUnchanged() {
+  void convert_copiesControlAndCorruptBatchesUnchangedAndKeepsOnlyHeaderOfPartialBatch() {
     byte[] marker = BatchBuilder.commit(0, 1, 0, APPEND_MS);
     byte[] corrupt = BatchBuilder.batch(1).record(record("{\"t\":9}")).build();
     corrupt[corrupt.length - 3]++;

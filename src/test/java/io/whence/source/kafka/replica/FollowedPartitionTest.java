@@ -208,7 +208,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void slowWriteHoldingTheLogLock_doesNotBlockRegisteringAWaitForAnOffset() throws Exception {
+  void slowWriteHoldingTheLogLock_doesNotBlockRegistrationOfOffsetWaiter() throws Exception {
     FetchedBounds bounds = new FetchedBounds(1, 3, 3, 0, System.nanoTime());
     Thread fetcher = new Thread(() -> partition.unchanged(bounds));
     fetcher.start();
