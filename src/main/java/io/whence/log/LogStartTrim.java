@@ -17,7 +17,10 @@ import java.util.Optional;
 public final class LogStartTrim {
   private LogStartTrim() {}
 
-  /** Trims the timeline of the segment that contains the log start. */
+  /**
+   * Trims the timeline of the segment that contains the log start offset, and replaces the
+   * segment's in-memory timeline with the result.
+   */
   public static void apply(List<SegmentView> segments, long logStartOffset) {
     segmentNeedingTrim(segments, logStartOffset)
         .ifPresent(

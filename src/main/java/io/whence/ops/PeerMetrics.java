@@ -22,6 +22,14 @@ public class PeerMetrics implements PeerListener {
   private final MeterRegistry registry;
   private final Map<String, Meters> bySource = new ConcurrentHashMap<>();
 
+  /**
+   * The meters of one source.
+   *
+   * @param requests the request timers, keyed by result
+   * @param hedges counts slow requests that were also sent to other nodes (hedged requests)
+   * @param unserved counts partitions that no other node could serve
+   * @param unreachable the number of nodes that are currently unreachable
+   */
   private record Meters(
       Map<String, Timer> requests, Counter hedges, Counter unserved, AtomicInteger unreachable) {}
 

@@ -40,8 +40,8 @@ public final class UnreadCache {
   public record View(UnreadCache cache, boolean mayCompact) {}
 
   /**
-   * A cached summary, with the leader epoch and cleanup policy that applied when its records were
-   * fetched.
+   * A cached summary of a group's first unread records ({@code prefix}), with the leader epoch and
+   * cleanup policy that applied when those records were fetched.
    */
   record Entry(UnreadPrefix prefix, int leaderEpoch, boolean mayCompact) {}
 

@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A named set of topics and their logs: a replicated Kafka cluster, an archive (a broker's log
- * directories, opened read-only) or the logs that this server writes itself. Thread-safe.
+ * A named set of topics and their logs. A source is either a Kafka cluster that Whence replicates,
+ * an archive (a broker's log directories, opened read-only) or a set of logs that this server
+ * writes itself. Thread-safe.
  *
  * <p>Accessing an unknown topic fails with {@code UNKNOWN_TOPIC}, an unknown partition with {@code
  * UNKNOWN_PARTITION}, and any access before {@link #isReady()} returns true with {@code NOT_READY}.
@@ -34,8 +35,8 @@ public interface LogSource {
   SourceKind kind();
 
   /**
-   * Returns the event-time setting if the index stores times taken from a record's key, value or
-   * header instead of record timestamps. Records from {@link #read} and {@link #scan} keep their
+   * Returns the event-time setting, or empty if the index stores record timestamps. An event time is
+   * a time that is extracted from a record's key, value or header. Records from {@link #read} and {@link #scan} keep their
    * record timestamp.
    */
   default Optional<EventTimeSetting> eventTime() {
@@ -201,8 +202,8 @@ public interface LogSource {
   }
 
   /**
-   * Returns whether older records were requested, but cannot be added to the index by a backfill (a
-   * download of older offsets). Listeners registered with {@link #watch} are notified when this
+   * Returns whether a requested backfill cannot proceed. A backfill downloads older records to
+   * extend the index. Listeners registered with {@link #watch} are notified when this
    * becomes true.
    */
   default boolean isBackfillBlocked(TopicPartition partition) {
@@ -257,7 +258,8 @@ public interface LogSource {
   }
 
   /**
-   * Registers a listener for new records that may be at or after a timestamp. The listener is also
+   * Registers a listener that is called when new records arrive whose timestamps may be at or after
+   * {@code targetMs}. The listener is also
    * called when the topic is deleted, a transaction completes or a replica recovers from a
    * retriable error. While a replica has a non-retriable error, the listener is called
    * periodically. Take the {@link #snapshot} after registering, so that no record is missed.

@@ -47,7 +47,7 @@ class TimeTextTest {
     "2024-03-09, 2024-03-09",
     "2024-03-09T14:00:00.5, 2024-03-09T14:00:00.500"
   })
-  void localTime_isSentWithTimeZoneAndChoiceForAmbiguousDstTimes(String text, String expected) {
+  void localTime_isSentWithTimeZoneAndDstOptions(String text, String expected) {
     TimePoint point = point(text, "--zone", "Asia/Shanghai", "--on-clock-change", "later");
 
     assertThat(point.getLocalTime().getDateTime()).isEqualTo(expected);
@@ -168,7 +168,7 @@ class TimeTextTest {
   }
 
   @Test
-  void timestampThatLooksLikeEpochSeconds_isRejectedUnlessUnusualTimesAreAllowed() {
+  void timestampThatLooksLikeEpochSeconds_isRejectedUnlessExplicitlyAllowed() {
     assertThatThrownBy(() -> ClientTime.epochMs("--timestamp", "1622505600", options(), NOW))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("--unit");

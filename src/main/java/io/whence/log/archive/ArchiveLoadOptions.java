@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointedLogStartOffset the entry in log-start-offset-checkpoint; null if absent
  * @param checkpointedRecoveryPoint the entry in recovery-point-offset-checkpoint; null if absent
  * @param checkpointedHighWatermark the entry in replication-offset-checkpoint; null if absent
- * @param cleanedOffset compaction may have removed records below this offset
+ * @param cleanedOffset the offset below which compaction may have removed records
  * @param salvage whether to keep the data that follows a corrupt batch, instead of ending the log
  *     at that batch as broker recovery would
  * @param cacheDirectory where indexes are cached across restarts; null to disable the cache

@@ -54,7 +54,7 @@ final class UnreplicatedPrefixTracker {
   /**
    * Restricts the timestamp bound to the offsets below {@code endOffset}. Called after older
    * records have been added to the replica (a backfill), which shortens the prefix. {@link
-   * #updateTimestampBound} can then accept a lower bound for the shorter prefix.
+   * #updateTimestampBound} can then accept a smaller upper bound for the shorter prefix.
    */
   void shrinkTo(long endOffset) {
     boundEndOffset = Math.min(boundEndOffset, endOffset);

@@ -32,13 +32,13 @@ final class BlockArrays {
   final int[] firstBatchLastOffsets;
 
   /**
-   * The largest batch header timestamp in the segment, up to and including the block's first batch.
+   * The largest value of the batch headers' max timestamp field in the segment, up to and including the block's first batch.
    * Negative if there is none.
    */
   final long[] headerMaxMs;
 
   /**
-   * The last offset of the earliest batch whose header timestamp equals {@link #headerMaxMs},
+   * The last offset of the earliest batch whose max timestamp field equals {@link #headerMaxMs},
    * relative to the segment's base offset. Kafka's time index stores this value.
    */
   final int[] headerMaxOffsets;

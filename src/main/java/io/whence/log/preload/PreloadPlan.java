@@ -34,7 +34,7 @@ record PreloadPlan(
   /**
    * A segment whose timeline can be evicted and loaded again.
    *
-   * @param lookupOnly whether the budget has capacity only for its lookup-only timeline
+   * @param lookupOnly true if only the segment's lookup-only timeline fits into the budget
    */
   record Candidate(
       String source,
@@ -75,6 +75,7 @@ record PreloadPlan(
       return Math.min(view.index().timestamps().maxMs(), nowMs);
     }
 
+    /** Returns whether the timeline is already loaded or a lookup has requested it. */
     boolean isRequested() {
       return isLoaded() || view.slot().isLoadRequested();
     }
@@ -83,7 +84,8 @@ record PreloadPlan(
   /**
    * Creates a plan for all logs of all sources.
    *
-   * @param reservedBytes the size of the timelines that are kept outside any segment
+   * @param reservedBytes the memory reserved for timelines that do not belong to a segment, such as
+   *     the READ_COMMITTED timelines of archives
    */
   static PreloadPlan of(
       List<PreloadSource> sources, PreloadOptions options, long reservedBytes, long nowMs) {

@@ -97,6 +97,7 @@ final class RowResolver {
           && (!reads.canFallBack(e) || !scheduleBrokerLookup(query, partition))) {
         fail(query, partition, row, topic.translateFailure(e));
       }
+      // Handling an exception is slow, so check next whether this task must yield the event loop.
       slice.forceNextCheck();
     }
     return true;

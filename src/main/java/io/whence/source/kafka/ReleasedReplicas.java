@@ -58,6 +58,7 @@ final class ReleasedReplicas {
     close(release -> release.replica().topicId().equals(topic));
   }
 
+  /** Stops replicating the matching replicas and closes their logs without flushing. */
   private boolean close(Predicate<Release> filter) throws IOException {
     List<FollowedPartition> toClose =
         releases.values().stream().filter(filter).map(Release::replica).toList();

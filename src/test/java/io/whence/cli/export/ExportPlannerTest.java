@@ -23,7 +23,7 @@ import picocli.CommandLine;
 
 class ExportPlannerTest extends CommandFixture {
   @Test
-  void lookupLeftOffsetsUnsearched_exportPlanIncludesThoseOffsets() {
+  void incompleteLookup_exportPlanIncludesTheUnsearchedOffsets() {
     WindowAnswer answer =
         found(0)
             .setBounded(

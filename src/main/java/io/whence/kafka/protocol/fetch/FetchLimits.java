@@ -14,7 +14,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param maxBytes the maximum record bytes per response; a single larger batch is still returned
  * @param partitionMaxBytes the maximum record bytes per partition in one response
  * @param maxWait how long a broker may wait for new records
- * @param pause the minimum delay before the next Fetch after a small response (less than 64 KiB)
+ * @param pause the minimum delay between a small response (less than 64 KiB) and the next Fetch
  * @param timeout how long to wait for a response beyond {@code maxWait}
  */
 public record FetchLimits(
@@ -36,7 +36,10 @@ public record FetchLimits(
           FetchBackoff.DEFAULT);
 
   private static final int SMALL_RESPONSE_BYTES = 64 << 10;
+
+  /** The pause is multiplied by the number of partitions divided by this value. */
   private static final int PARTITIONS_PER_PAUSE = 125;
+
   private static final int MAX_PAUSE_FACTOR = 8;
   private static final long MAX_METADATA_AGE_MS = 30_000;
   private static final int MAX_STALLED_WAIT_MS = 5_000;

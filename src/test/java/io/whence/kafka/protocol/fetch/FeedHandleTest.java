@@ -149,7 +149,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void feedRemoved_itsCallbacksAreNoLongerInvoked() throws Exception {
+  void partitionFeedRemoved_itsCallbacksAreNoLongerInvoked() throws Exception {
     deliver(0, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
     runAll();
     int calls = feed.callCount();
@@ -169,7 +169,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void removeFeed_afterWorkerThreadTerminated_completesImmediately() throws Exception {
+  void removePartitionFeed_afterWorkerThreadTerminated_completesImmediately() throws Exception {
     runAll();
     worker.stop();
     thread.join();
