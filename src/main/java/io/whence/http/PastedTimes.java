@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Handles the HTTP endpoint that converts a time that a user typed or pasted into the web console
- * to epoch milliseconds. It accepts the same time formats as the CLI. The endpoint reads no topic
+ * Handles the HTTP endpoint that converts text to epoch milliseconds. The web console calls it when
+ * a user types or pastes a time. It accepts the same time formats as the CLI. The endpoint reads no topic
  * data, so it requires no credentials. Immutable.
  */
 record PastedTimes(InstantSource clock) {

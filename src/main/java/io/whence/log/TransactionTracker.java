@@ -21,8 +21,12 @@ public final class TransactionTracker {
   /** The first offset of each producer's open transaction, lowest first. */
   private final Map<Long, Long> open = new LinkedHashMap<>();
 
+  /** The corrupt offset ranges, which may have contained commit or abort markers. */
   private final List<Damage> damages = new ArrayList<>();
+
   private final UnknownOutcomes outcomes = new UnknownOutcomes(damages);
+
+  /** The offset ranges of completed transactions whose commit or abort marker is missing. */
   private final List<Damage> missingMarkers = new ArrayList<>();
 
   /** The cached state; null after a change. */

@@ -7,12 +7,12 @@ import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 
 /**
- * Decides which of a request's results need a confirmation. A <i>confirmation</i> fetches the
+ * Decides which of a request's results must be confirmed with the partition leader. A <i>confirmation</i> fetches the
  * leader's log end offset and waits for the local replica to reach that offset. <i>Staleness</i> is
  * the time since the last confirmation.
  *
- * <p>A record found by searching forward remains the correct result regardless of later appends, so
- * it needs no confirmation. A lookup of the log start offset does not need a confirmation either.
+ * <p>Once the first record at or after a timestamp is found, later appends cannot change that result,
+ * so it needs no confirmation. A lookup of the log start offset does not need a confirmation either.
  * Every other result depends on the log end. Immutable.
  *
  * @param usesBrokers whether the source replicates a Kafka cluster and the request allows

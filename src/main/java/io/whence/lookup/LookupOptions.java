@@ -7,6 +7,9 @@ import io.whence.source.BrokerWait;
 /**
  * The lookup options of one request.
  *
+ * @param limits how much the request may fetch from the brokers when it scans a log
+ * @param peers provides access to the replicas on the other nodes of a Whence cluster
+ * @param brokerWait lets the request wait for broker responses without blocking a thread
  * @param localOnly whether the request must not contact the brokers
  * @param maxStalenessMs the maximum time since a replica or a topic's partition list was last
  *     checked against Kafka

@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Publishes one source's consumer lag as gauges, with a bounded number of series. A group-topic
- * pair keeps its series for as long as the pair exists, and pairs beyond the limit are aggregated
+ * Publishes one source's consumer lag as gauges, with a bounded number of series. Each group-topic
+ * pair has its own series, which it keeps for as long as it exists. Pairs beyond the limit are
+ * aggregated ("folded")
  * under the label value {@code _other}. Only one thread may update the gauges, but any thread may
  * scrape them or call {@link #close}.
  */

@@ -32,6 +32,8 @@ final class SegmentSearch implements RangeSearch {
   private final TimelineHit nextHit = new TimelineHit();
 
   private @Nullable IndexSearch lastIndexSearch;
+
+  /** Whether the searches before {@code lastIndexSearch} used only memory or also read the log. */
   private Origin originOfPreviousSearches = Origin.MEMORY;
 
   SegmentSearch(

@@ -101,7 +101,7 @@ record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
     return new TimeFormatException(
         "has the abbreviation "
             + abbreviation
-            + ", which is ambiguous without a zone that uses it at that time; replace it with an"
+            + ", which is ambiguous unless the selected time zone uses it at that time; replace it with an"
             + " offset such as +02:00",
         Setting.ZONE);
   }

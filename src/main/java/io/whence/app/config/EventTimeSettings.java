@@ -138,9 +138,9 @@ public final class EventTimeSettings {
             problems.add(key + ": " + e.getMessage());
           }
         });
-    String cause = " with event-time, because the brokers cannot search unindexed records by it";
+    String cause = " with event-time, because the brokers cannot search by event time";
     if (!kafka.start().equals(StartSetting.EARLIEST)) {
-      problems.add("start: must be earliest" + cause + "; limit the download with topics");
+      problems.add("start: must be earliest" + cause + "; set topics to download less data");
     }
     if (kafka.indexRetention().isPresent()) {
       problems.add("index-retention: cannot be used" + cause + "; remove it");

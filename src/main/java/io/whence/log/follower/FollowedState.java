@@ -21,7 +21,7 @@ import java.util.Optional;
  * <p>The state is stored in a text file with three kinds of lines:
  *
  * <pre>
- *   start LOG_START_OFFSET FOLLOWED_FROM END_OFFSET EARLIER_TRANSACTIONS_COMPLETE -
+ *   start LOG_START_OFFSET FIRST_FETCHED_OFFSET END_OFFSET EARLIER_TRANSACTIONS_COMPLETE -
  *   poison START_OFFSET END_OFFSET LEADER_EPOCH EXPECTED FOUND
  *   unknown START_OFFSET END_OFFSET - EXPECTED FOUND
  * </pre>
@@ -34,7 +34,7 @@ import java.util.Optional;
  * @param logStartOffset the earliest offset that a client may read, inclusive
  * @param followedFrom the first offset that was ever fetched
  * @param endOffset the log end offset when this state was written
- * @param earlierTransactionsComplete whether all transactions that began below {@code followedFrom}
+ * @param earlierTransactionsComplete whether all transactions that began below {@link #followedFrom}
  *     are known to be complete; valid only if the current log end offset is at least {@code
  *     endOffset}
  * @param corruptRanges the unreadable ranges, ordered by offset

@@ -42,14 +42,14 @@ final class LogCompactor {
   }
 
   /** Implements {@link PartitionLog#compact}. */
-  long compact(RecordRetentionFilter recordKeeper) throws IOException {
+  long compact(RecordRetentionFilter retentionFilter) throws IOException {
     synchronized (compactionLock) {
       requireNotStopped();
       cleaner.requireNoUnfinishedSwap();
       return SegmentCleaner.compact(
           compactableSegments(),
           context.config(),
-          recordKeeper,
+          retentionFilter,
           this::requireNotStopped,
           this::isInLog,
           this::rewrite);

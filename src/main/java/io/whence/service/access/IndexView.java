@@ -60,8 +60,8 @@ record IndexView(String source, OnDemandIndex index, CallAccess access) implemen
   }
 
   /**
-   * Returns an empty list, because notices are internal messages with which Whence nodes inform
-   * each other about queried topics. They can name topics that the caller may not see.
+   * Returns an empty list, because notices can name topics that the caller is not authorized to
+   * see. A notice is an internal message that informs other Whence nodes that a topic was queried.
    */
   @Override
   public List<Notice> drainNotices() {

@@ -6,13 +6,14 @@ public interface CallListener {
 
   /**
    * Counts lookup results by the kind of log position that was requested, such as {@code
-   * at_or_after} or {@code none}, and by outcome, such as {@code found}. In this method, {@link
+   * at_or_after}, and by outcome, such as {@code found}. The position is {@code none} if it does not
+   * apply to the call. In this method, {@link
    * #onLookups}, {@link #onCommits} and {@link #onAppends}, {@code count} is always positive.
    */
   default void onResults(String rpc, String position, String outcome, long count) {}
 
   /** Counts lookups by how they were served, such as {@code memory}. */
-  default void onLookups(String rpc, String path, long count) {}
+  default void onLookups(String rpc, String servedBy, long count) {}
 
   /** Records the number of partitions in a request. */
   default void onPartitions(String rpc, int count) {}

@@ -52,7 +52,8 @@ public final class TimeSlice {
 
   /**
    * Returns whether the task may send a broker request and return {@link
-   * SlicedTask.AdvanceStatus#WAITING} instead of moving to a worker.
+   * SlicedTask.AdvanceStatus#WAITING} to wait for the response. Otherwise, a task that needs a
+   * broker must move to a worker thread.
    */
   public boolean allowsWait() {
     return allowsWait;

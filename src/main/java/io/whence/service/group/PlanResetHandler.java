@@ -116,6 +116,12 @@ public final class PlanResetHandler {
                     .map(plan -> plan.toBuilder().mergeFrom(groupWarnings).build()));
   }
 
+  /**
+   * Computes the plan and stores it, so that any node of the Whence cluster can apply it. If another
+   * node serves a partition, that node pins (retains) one log snapshot for all of the plan's lookups.
+   *
+   * @param wholeTopics the topics that the request names without a partition list
+   */
   private Uni<PlanResetResponse> plan(
       ResetRequest reset,
       Set<String> wholeTopics,
@@ -140,6 +146,7 @@ public final class PlanResetHandler {
 
   private static WhenceException reportInternalError(
       CallScope scope, TopicPartition partition, RuntimeException exception) {
+    // Called only to log and count the exception.
     var unused = PartitionGuard.error(scope, partition.topic(), partition.partition(), exception);
     return CallErrors.internal();
   }

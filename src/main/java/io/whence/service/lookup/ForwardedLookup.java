@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Runs a ResolveTimestamp request that another Whence node forwarded to this node. The request
  * fails if the two nodes have different topic IDs for a requested topic, which happens if the topic
- * was recreated.
+ * was recreated. The lookup runs on an event loop in short time slices.
  */
 public final class ForwardedLookup implements SlicedTask<BytesValue> {
   private final LogSource source;
@@ -30,6 +30,7 @@ public final class ForwardedLookup implements SlicedTask<BytesValue> {
       ForwardedTimestamps request,
       CallScope scope,
       Workspaces workspaces) {
+    // A call from another node can access only one source, so the source needs no name.
     source = scope.source("");
     topics = request.getTopicsList();
     PeerProtos.requireSameTopics(source, topics);

@@ -68,7 +68,7 @@ class BrokerClientTest {
   }
 
   @Test
-  void apiWithNoMaximumVersionDefined_throwsErrorNamingTheApi() {
+  void versionLookupForApiUnsupportedByClient_throwsErrorNamingTheApi() {
     assertThatThrownBy(() -> ProtocolVersions.newest(ApiKeys.DELETE_TOPICS))
         .hasMessageContaining("DELETE_TOPICS");
   }

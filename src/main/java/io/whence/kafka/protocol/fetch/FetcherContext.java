@@ -3,7 +3,12 @@ package io.whence.kafka.protocol.fetch;
 import io.whence.kafka.client.Connector;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 
-/** The dependencies shared by a fetcher's components. */
+/**
+ * The dependencies shared by a fetcher's components.
+ *
+ * @param worker the thread that passes fetched records to each partition's callbacks
+ * @param inbox the queue of tasks for the fetcher's I/O thread
+ */
 record FetcherContext(
     String name,
     Connector connector,

@@ -28,7 +28,10 @@ final class Admission {
   private final Map<String, Node> admittedNodes = new TreeMap<>();
   private final Map<Member, String> rejections = new HashMap<>();
 
-  /** For each topic that is indexed on demand, the earliest start time on any admitted node. */
+  /**
+   * For each topic that is indexed on demand, the earliest timestamp from which any admitted node
+   * indexes it.
+   */
   private final Map<TopicId, Long> demand = new HashMap<>();
 
   Admission(Collection<Candidate> candidates) {
