@@ -88,6 +88,8 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
           answer.hasDistanceMs() ? TimeDisplay.formatSignedDuration(answer.getDistanceMs()) : "",
           answer.hasBounds() ? answer.getBounds().getLogStartOffset() : Cells.none(),
           answer.hasBounds() ? answer.getBounds().getEndOffset() : Cells.none(),
+          // start_cut means that deleted records could have changed the result. A bounded result
+          // comes from a scan that stopped early, so it may be inexact.
           Cells.notes(
               answer.getRecord(),
               answer.getStartCut(),

@@ -109,6 +109,7 @@ final class WatchSession {
    * times do not change after a reconnect.
    */
   private void useAbsoluteTimes(WatchStarted started) {
+    // The timestamps come from the server, so skip its check for epoch values in the wrong unit.
     WatchTimestampRequest.Builder absolute = request.toBuilder().setAllowUnusualTime(true);
     for (int i = 0;
         i < started.getTargetTimestampMsCount() && i < absolute.getQueriesCount();

@@ -117,6 +117,8 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
         countCell(answer, answer.getOutsideCount()),
         found ? time(answer.getFirstRecord(), isSingleDay) : Cells.none(),
         found ? time(answer.getLastRecord(), isSingleDay) : Cells.none(),
+        // start_cut means that deleted records could have been in the window. A bounded result
+        // comes from a scan that stopped early, so it may be inexact.
         Cells.notes(
             answer.getFirstRecord(),
             answer.getStartCut(),

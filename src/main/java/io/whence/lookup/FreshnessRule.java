@@ -8,6 +8,9 @@ import java.util.function.Supplier;
  * Decides which results are valid only if the replica has reached its leader's log end. Such a
  * result needs a confirmation: the request fetches the leader's log end offset and waits for the
  * replica to reach it.
+ *
+ * @param <K> the key that identifies one lookup in a request, such as a partition
+ * @param <T> the result of one lookup
  */
 public final class FreshnessRule<K, T> {
   private final boolean always;

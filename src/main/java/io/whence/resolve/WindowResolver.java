@@ -58,9 +58,9 @@ final class WindowResolver {
   }
 
   private Outcome noMatchOutcome() {
-    if (!search.hasRecords(true)) {
+    if (!search.hasRecords(/* timestampedOnly= */ true)) {
       search.requireAllReadable();
-      return search.hasRecords(false) ? Outcome.NO_TIMESTAMP : Outcome.EMPTY;
+      return search.hasRecords(/* timestampedOnly= */ false) ? Outcome.NO_TIMESTAMP : Outcome.EMPTY;
     }
     if (!search.hasRecordAtOrAfter(window.fromMs())) {
       return Outcome.AFTER_END;

@@ -187,7 +187,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void batchesAboveTheInitialFetchSize_areDownloadedOnlyOnce() {
+  void batchesLargerThanInitialFetchSize_areDownloadedOnlyOnce() {
     byte[] batch =
         BatchBuilder.batch(0)
             .record(new SourceRecord(T, null, new byte[1_000_000], List.of()))

@@ -39,12 +39,12 @@ public final class TopicOptions implements ConditionalOptions {
    * selects all partitions.
    */
   public List<TopicPartitions> selectedPartitions(List<String> arguments) {
-    List<TopicPartitions> scopes = parseTopics(arguments);
-    if (scopes.isEmpty() && !partitions().isEmpty()) {
+    List<TopicPartitions> selectedTopics = parseTopics(arguments);
+    if (selectedTopics.isEmpty() && !partitions().isEmpty()) {
       throw new BadInputException("--partitions", "--partitions requires a TOPIC");
     }
     partitionsUnused = isPartitionsOptionUnused(arguments);
-    return scopes;
+    return selectedTopics;
   }
 
   @Override
@@ -58,10 +58,10 @@ public final class TopicOptions implements ConditionalOptions {
             TopicPartitionsParser.parseAll("TOPIC", arguments).stream(),
             TopicPartitionsParser.parseAll("--topic", topics).stream())
         .map(
-            scope ->
-                scope.getPartitionsCount() > 0
-                    ? scope
-                    : scope.toBuilder().addAllPartitions(defaultPartitions).build())
+            topic ->
+                topic.getPartitionsCount() > 0
+                    ? topic
+                    : topic.toBuilder().addAllPartitions(defaultPartitions).build())
         .toList();
   }
 
@@ -74,7 +74,7 @@ public final class TopicOptions implements ConditionalOptions {
         && Stream.concat(
                 TopicPartitionsParser.parseAll("TOPIC", arguments).stream(),
                 TopicPartitionsParser.parseAll("--topic", topics).stream())
-            .allMatch(scope -> scope.getPartitionsCount() > 0);
+            .allMatch(topic -> topic.getPartitionsCount() > 0);
   }
 
   List<Integer> partitions() {
@@ -88,6 +88,7 @@ public final class TopicOptions implements ConditionalOptions {
   static final class RejectBlank implements IParameterPreprocessor {
     /**
      * For backward compatibility, a blank --partitions selects all partitions in these commands.
+     * The exception does not apply to the aliases --partition and -p.
      */
     private static final Set<String> LENIENT_COMMANDS =
         Set.of("describe", "offsets", "resolve", "watch", "window");

@@ -128,7 +128,7 @@ final class OffsetsHistory {
             "the last stable offset");
     consumer.assign(List.of(partition));
     consumer.seekToBeginning(List.of(partition));
-    Deadline stableDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
+    Deadline openTransactionDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
     Deadline progressDeadline = Deadline.in(options.requestTimeout());
     for (long position = 0; position < highWatermark; ) {
       cancellation.check();
@@ -138,9 +138,9 @@ final class OffsetsHistory {
       long previousPosition = position;
       position = consumer.position(partition, timeout(cancellation));
       if (position > previousPosition) {
-        stableDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
+        openTransactionDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
         progressDeadline = Deadline.in(options.requestTimeout());
-      } else if (position >= lastStableOffset && stableDeadline.isExpired()) {
+      } else if (position >= lastStableOffset && openTransactionDeadline.isExpired()) {
         return changes; // An open transaction blocks the remaining records.
       } else if (progressDeadline.isExpired()) {
         throw new TimeoutException("timed out fetching " + partition + " from offset " + position);

@@ -23,9 +23,10 @@ import java.util.List;
  * </pre>
  *
  * A <i>block</i> is a run of consecutive batches of about {@code index.interval.bytes}. The offset
- * index has an entry for each block except the first. The time index has an entry for each of the
- * same blocks at which the largest timestamp has increased, plus a final entry with the largest
- * timestamp of the segment.
+ * index has an entry for each block except the first. The time index also skips the first block,
+ * and has an entry for a block only if the largest timestamp has increased since the previous
+ * entry. Its final entry holds the largest timestamp of the segment. The timestamps are the
+ * maxTimestamp values of the batch headers.
  */
 public final class KafkaIndexFiles {
   public static final int OFFSET_ENTRY_BYTES = 2 * Integer.BYTES;

@@ -20,7 +20,7 @@ public interface TimelineBudget {
 
   /**
    * Tries to reserve memory for a timeline that does not belong to a segment and is therefore never
-   * evicted. An example is the timeline of only the committed records of a read-only broker log.
+   * evicted. An example is the timeline that serves read_committed lookups in an archived log.
    */
   default boolean reserve(long memoryBytes) {
     return tryReserveAtStartup(memoryBytes);

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletionStage;
 record GroupErrors(String source, CallAccess access) {
   /**
    * Redacts two kinds of error. An error from listing groups can name any group, and a {@code
-   * GROUP_ACTIVE} error names the topics that the group's members consume.
+   * GROUP_ACTIVE} error names the topics that the group's members consume. If a {@code
+   * GROUP_ACTIVE} error lists offsets that were deleted before the failure, the list is kept.
    */
   WhenceException redact(WhenceException failure) {
     String group = failure.metadata().get("group");

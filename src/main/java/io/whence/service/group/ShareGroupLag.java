@@ -155,6 +155,7 @@ public final class ShareGroupLag {
     }
     long lag = Math.max(0, offset.lag().getAsLong());
     if (lag == 0) {
+      // There are no unread records, so their age (staleness) and time span are also zero.
       row.setRecordLag(0).setStalenessMs(0).setSpanMs(0);
     }
     return row.setOffsetLag(lag)
@@ -165,7 +166,8 @@ public final class ShareGroupLag {
   /**
    * Sums the lag of the partitions. For a partition that is behind, the exact number of unread
    * records ({@code record_lag}) is unknown, so the partition is reported in {@code
-   * partitions_uncounted}.
+   * partitions_uncounted}. It also counts as failed, unless the request accepts inexact results
+   * ({@code allow_bounded}).
    */
   private LagSum sum(List<PartitionLag> requested) {
     List<PartitionLag> rows = requested.stream().distinct().toList();

@@ -163,6 +163,11 @@ final class TimestampWatch implements WatchRouter.Owner {
     return false;
   }
 
+  /**
+   * Starts the watch: determines the partitions to watch (the <i>targets</i>) and counts them
+   * against the watch limits. It then schedules their first checks or, in a Whence cluster, passes
+   * them to the router.
+   */
   private WatchPlan plan() {
     WatchPlan created = WatchPlan.of(request, scope);
     int count = created.targets().size();
@@ -310,6 +315,7 @@ final class TimestampWatch implements WatchRouter.Owner {
     }
   }
 
+  /** Periodically schedules a check that the watched replicas are in sync with their leaders. */
   private void tickHealth(long nowNanos) {
     if (lastHealthCheckNanos.isEmpty()) {
       lastHealthCheckNanos = OptionalLong.of(nowNanos);

@@ -77,7 +77,7 @@ final class CompactionChecks {
     private final RereadBackoff backoff = new RereadBackoff();
     private boolean retrying;
 
-    /** Whether compaction was already disabled at the last successful check. */
+    /** Whether the topic had compaction disabled at the time of the last successful check. */
     private boolean compactionDisabled;
 
     /** The log size measured at the start of the last successful check. */
@@ -185,13 +185,13 @@ final class CompactionChecks {
               requireValue(fetched, replica),
               awaitEndOffset(Objects.requireNonNull(responses.get(replica.partition())))));
     }
-    boolean busy = measurements.values().stream().anyMatch(SizeMeasurement::isBusy);
-    fetcher.sleep(busy ? IN_FLIGHT_WAIT_MS : 0);
+    boolean hadConcurrentWrites = measurements.values().stream().anyMatch(SizeMeasurement::isBusy);
+    fetcher.sleep(hadConcurrentWrites ? IN_FLIGHT_WAIT_MS : 0);
     Map<FollowedPartition, Check> checks = new HashMap<>();
     measurements.forEach(
         (replica, measurement) -> {
           long inFlight =
-              busy ? replica.fetchProgress().bytes() - measurement.fetched().bytes() : 0;
+              hadConcurrentWrites ? replica.fetchProgress().bytes() - measurement.fetched().bytes() : 0;
           checks.put(
               replica, new Check(requireValue(states, replica), measurement, inFlight, roundNanos));
         });

@@ -61,7 +61,10 @@ final class ConsumerScan implements RecordScan {
   private final Map<String, Object> settings;
   private final Duration timeout;
   private final List<Range> ranges;
+
+  /** Throws if one of the scanned topics has been deleted and recreated. */
   private final Runnable topicCheck;
+
   private final ConsumerBytes receivedBytes;
   private final Cancellation cancellation;
   private final Map<TopicPartition, Cursor> assigned = new LinkedHashMap<>();
@@ -102,6 +105,7 @@ final class ConsumerScan implements RecordScan {
 
   @Override
   public Chunk next() {
+    // KafkaWait lets the worker pool run other tasks while this thread blocks on the consumer.
     try (KafkaWait unused = KafkaWait.begin()) {
       long deadline = System.nanoTime() + timeout.toNanos();
       while (chunks.isEmpty()) {
@@ -109,7 +113,7 @@ final class ConsumerScan implements RecordScan {
         if (System.nanoTime() - deadline > 0) {
           throw WhenceException.of(
               ErrorReason.LEADER_UNAVAILABLE,
-              "received no records of %s for %s; check the brokers and retry"
+              "received no records from %s within %s; check the brokers and retry"
                   .formatted(assigned.keySet(), Durations.format(timeout)));
         }
         poll(consumer == null ? open() : consumer);

@@ -29,7 +29,7 @@ class ArchivePartitionCountTest {
   @TempDir private Path directory;
 
   @Test
-  void highestPartitionMissing_isCountedFromTheCheckpoints() {
+  void lastPartitionDirectoryMissing_partitionCountComesFromCheckpointFiles() {
     Directories.delete(Fixtures.unpack("ordered-plain", directory).resolve("orders-2"));
 
     ArchiveSource source = Archives.load(directory);

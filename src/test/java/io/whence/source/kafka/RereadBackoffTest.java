@@ -22,7 +22,7 @@ class RereadBackoffTest {
   }
 
   @Test
-  void logSizeUnknownAndNothingCompacted_rereadsBackOffFromNineToFivePerDay() {
+  void logSizeUnknownAndNothingCompacted_partitionIsRereadNineTimesOnFirstDayAndFiveOnSecond() {
     assertThat(rereadsInOneDay(RereadBackoff::intervals)).isEqualTo(9);
     assertThat(rereadsInOneDay(RereadBackoff::intervals)).isEqualTo(5);
   }

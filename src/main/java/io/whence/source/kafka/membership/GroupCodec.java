@@ -26,15 +26,18 @@ import org.jspecify.annotations.Nullable;
  * Encodes and decodes the user data of the consumer group that tracks the nodes of a Whence
  * cluster. A {@link Candidate} is a node's JoinGroup metadata, and a {@link Roster} is the
  * SyncGroup assignment. Both are written as a zlib stream of {@link DataOutputStream} fields.
- * Readers ignore trailing bytes, so a release can append fields without changing the version. In
- * the layout below, {@code demand} lists the start times of the on-demand indexes, and {@code warm}
- * means that all of a node's replicas have caught up.
+ * Readers ignore trailing bytes, so a release can append fields without changing the version.
+ *
+ * <p>In the layout below, {@code indexStartTimes} gives, for each topic that is indexed on demand, the
+ * timestamp from which it is indexed. {@code admitted} means that the previous rebalance accepted
+ * the node as a member, and {@code warm} means that all of a node's replicas have caught up.
  *
  * <pre>
- * candidate: version:i8 nodes demand admitted:bool startedMs:i64 count:i32 (key:utf value:utf)*
- * roster:    version:i8 nodes demand rejection:utf
- * nodes:     count:i32 tokenHash:16B* (id:utf address:utf zone:utf warm:bool)*
- * demand:    count:i32 (topicId:16B fromMs:i64)*
+ * candidate:       version:i8 nodes indexStartTimes admitted:bool startedMs:i64
+ *                  count:i32 (key:utf value:utf)*
+ * roster:          version:i8 nodes indexStartTimes rejection:utf
+ * nodes:           count:i32 tokenHash:16B* (id:utf address:utf zone:utf warm:bool)*
+ * indexStartTimes: count:i32 (topicId:16B fromMs:i64)*
  * </pre>
  */
 final class GroupCodec {
@@ -69,7 +72,7 @@ final class GroupCodec {
   }
 
   private static byte[] write(
-      List<Node> nodes, Map<TopicId, Long> demand, GroupFieldWriter trailingFields) {
+      List<Node> nodes, Map<TopicId, Long> indexStartTimes, GroupFieldWriter trailingFields) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(bytes, true))) {
       out.writeByte(VERSION);
@@ -85,8 +88,8 @@ final class GroupCodec {
         out.writeUTF(node.member().zone());
         out.writeBoolean(node.state() == Node.State.WARM);
       }
-      out.writeInt(demand.size());
-      for (var topic : demand.entrySet()) {
+      out.writeInt(indexStartTimes.size());
+      for (var topic : indexStartTimes.entrySet()) {
         out.writeLong(topic.getKey().uuid().getMostSignificantBits());
         out.writeLong(topic.getKey().uuid().getLeastSignificantBits());
         out.writeLong(topic.getValue());
@@ -101,21 +104,21 @@ final class GroupCodec {
   static Candidate decodeCandidate(@Nullable ByteBuffer data) throws IOException {
     DataInputStream in = open(data);
     Node node = readNodes(in).stream().findFirst().orElseThrow(() -> new IOException("no node"));
-    Map<TopicId, Long> demand = readDemand(in);
+    Map<TopicId, Long> indexStartTimes = readDemand(in);
     boolean admitted = in.readBoolean();
     long startedMs = in.readLong();
     Map<String, String> settings = new TreeMap<>();
     for (int remaining = in.readInt(); remaining > 0; remaining--) {
       settings.put(in.readUTF(), in.readUTF());
     }
-    return new Candidate(node, admitted, startedMs, settings, demand);
+    return new Candidate(node, admitted, startedMs, settings, indexStartTimes);
   }
 
   static Roster decodeRoster(@Nullable ByteBuffer data) throws IOException {
     DataInputStream in = open(data);
     List<Node> nodes = readNodes(in);
-    Map<TopicId, Long> demand = readDemand(in);
-    return new Roster(in.readUTF(), nodes, demand);
+    Map<TopicId, Long> indexStartTimes = readDemand(in);
+    return new Roster(in.readUTF(), nodes, indexStartTimes);
   }
 
   private static DataInputStream open(@Nullable ByteBuffer data) throws IOException {
@@ -151,10 +154,10 @@ final class GroupCodec {
   }
 
   private static Map<TopicId, Long> readDemand(DataInputStream in) throws IOException {
-    Map<TopicId, Long> demand = new HashMap<>();
+    Map<TopicId, Long> indexStartTimes = new HashMap<>();
     for (int remaining = in.readInt(); remaining > 0; remaining--) {
-      demand.put(new TopicId(new UUID(in.readLong(), in.readLong())), in.readLong());
+      indexStartTimes.put(new TopicId(new UUID(in.readLong(), in.readLong())), in.readLong());
     }
-    return demand;
+    return indexStartTimes;
   }
 }

@@ -34,7 +34,7 @@ class RosterTest {
   }
 
   @Test
-  void nodeRestoredFromDiskThatNeverRejoins_isRemovedAfterReassignDelay() {
+  void persistedMemberNeverRejoins_isRemovedAfterReassignDelay() {
     Node self = candidate("a", "h:1", true, 1).node();
     KnownNodes known = new KnownNodes(Duration.ofNanos(10));
     known.restore(candidate("b", "h:2", true, 1).node().member());

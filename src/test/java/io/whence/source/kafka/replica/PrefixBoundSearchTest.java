@@ -11,7 +11,7 @@ class PrefixBoundSearchTest {
   private static final long BASE_MS = 1_700_000_000_000L;
 
   @Test
-  void orderedLog_findsApproximateTimestampBoundInOneRequestAndThenExactBound() {
+  void orderedLog_firstRequestGivesUpperBoundOnUnreplicatedTimestampsAndLaterOnesMakeItExact() {
     FakeLeaders.Log log = new FakeLeaders.Log();
     for (int i = 0; i < 100; i++) {
       log.add(BASE_MS + i * 1_000L);
@@ -55,7 +55,7 @@ class PrefixBoundSearchTest {
   }
 
   @Test
-  void approximateTimestampBound_isTightenedToTheExactBound() {
+  void looseUpperBoundOnUnreplicatedTimestamps_isTightenedUntilExact() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 1_500, 2_000, 90_000);
     SearchRun run = new SearchRun(log, 2);
     run.search.adoptBound(1_800);
