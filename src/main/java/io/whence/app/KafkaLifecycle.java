@@ -78,7 +78,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   /**
    * Performs no I/O; {@link #open} connects to Kafka.
    *
-   * @param directory the directory for the local replicas of the partitions' offsets and timestamps
+   * @param directory the directory for the local replicas, which store offsets and timestamps
    */
   KafkaLifecycle(
       String name,
@@ -202,6 +202,8 @@ final class KafkaLifecycle implements SourceLifecycle {
     if (config.eventTime().isEmpty()) {
       return LagGauges.Selection.RECORD_TIME;
     }
+    // A source that uses another source's transactional IDs is on the same Kafka cluster, so that
+    // other source already publishes the remaining lag gauges.
     return transactionalIdSourceName.equals(name)
         ? LagGauges.Selection.EVENT_TIME
         : LagGauges.Selection.ONLY_EVENT_TIME;

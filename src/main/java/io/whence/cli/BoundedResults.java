@@ -73,7 +73,7 @@ final class BoundedResults {
                     + ScanSize.of(unsearched, unsearchedBytes)
                     + " unsearched for late records. The offsets are exact if "
                     + (atMaxLateness
-                        ? "no record is later than that."
+                        ? "no record exceeds that lateness."
                         : "timestamps are in order."))
             + (countsUnknown ? " Some counts are unknown." : "")
             + (atMaxLateness && !countsUnknown

@@ -16,10 +16,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's view of one topic (see {@link PartitionReads}). Partitions are read by number,
- * without allocation. A partition is <i>deferred</i> if its result must wait for a confirmation. A
- * <i>confirmation</i> fetches the leader's log end offset and waits for the local replica to reach
- * that offset. <i>Staleness</i> is the time since the last confirmation. Not thread-safe.
+ * One request's view of one topic (see {@link PartitionReads}). Methods take a partition number
+ * rather than a {@code TopicPartition} to avoid allocations. Not thread-safe.
+ *
+ * <p>A <i>confirmation</i> fetches the leader's log end offset and waits for the local replica to
+ * reach that offset. <i>Staleness</i> is the time since the last confirmation. A partition is
+ * <i>deferred</i> if its result must wait for a confirmation.
  */
 public final class TopicReads {
   private final PartitionReads request;
@@ -116,7 +118,7 @@ public final class TopicReads {
   }
 
   /**
-   * Returns how many partitions a query counts towards the request's partition limit. {@code
+   * Returns the number of partitions that count towards the request's partition limit for one query. {@code
    * requestedCount} is the number of partitions that the query names, or 0 if it queries the whole
    * topic. An unknown topic counts as one partition.
    */
@@ -203,14 +205,14 @@ public final class TopicReads {
   public void deferIfConfirmationLikely(
       int[] partitions, int length, Position position, IsolationLevel isolation) {
     PartitionLogs topicLogs = logs;
-    long maxFreshMs = freshness.maxStalenessWithoutConfirmationMs(position);
+    long stalenessLimitMs = freshness.maxStalenessWithoutConfirmationMs(position);
     for (int i = 0; topicLogs != null && i < length; i++) {
-      LogSnapshot log = maxFreshMs < 0 ? null : topicLogs.peek(partitions[i]);
+      LogSnapshot log = stalenessLimitMs < 0 ? null : topicLogs.peek(partitions[i]);
       if (log == null
           || (position instanceof Position.AtOrAfter after
               && log.mayNeedUnreplicatedRecords(after.targetTimestampMs(), isolation))
-          || (maxFreshMs != LookupOptions.ANY_STALENESS
-              && topicLogs.stalenessMs(partitions[i], sourceStalenessMs) > maxFreshMs)) {
+          || (stalenessLimitMs != LookupOptions.ANY_STALENESS
+              && topicLogs.stalenessMs(partitions[i], sourceStalenessMs) > stalenessLimitMs)) {
         defer(partitions[i]);
       }
     }

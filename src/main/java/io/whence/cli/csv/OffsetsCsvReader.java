@@ -31,8 +31,10 @@ final class OffsetsCsvReader {
   private static final Pattern NON_DATA_LINE =
       Pattern.compile("[\\s\\h,;:|\"+=-]*|```\\w*|\"?sep=.?\"?|\\(\\d+ rows?\\)");
 
+  /** The warning that kafka-consumer-groups prints when it falls back to the log end offset. */
   private static final Pattern KAFKA_FALLBACK =
       Pattern.compile("\"?Warn: Partition (\\d{1,9}) from topic (\\S+) is empty\\..*");
+
   private static final Pattern KAFKA_NOTICE =
       Pattern.compile(
           "WARN: No action will be performed .*|Consumer group '.*' has no active members\\.|SLF4J.{0,3}: .*");
@@ -41,6 +43,8 @@ final class OffsetsCsvReader {
   private final Consumer<String> warnings;
   private final List<Row> rows = new ArrayList<>();
   private final Map<Row, Integer> lineByPartition = new HashMap<>();
+
+  /** See {@link OffsetsCsv#fallbacks}. */
   private final Set<String> fallbacks = new HashSet<>();
 
   /** Unrecognized lines at the top of the file. They are skipped only if a header follows them. */

@@ -22,7 +22,7 @@ public final class StoredCommits {
   private StoredCommits() {}
 
   /**
-   * Returns the commit response that was stored at the given position for deduplicating retries.
+   * Returns the commit response at the given position. Responses are stored to deduplicate retries.
    */
   public static StoredResponse responseAt(LogSnapshot log, long position) {
     byte[] value = recordAt(log, position, Cancellation.NONE).map(StoredRecord::value).orElse(null);

@@ -13,8 +13,9 @@ import java.util.List;
  * the offsets topic, so that a retry of the request receives the same response. Immutable.
  *
  * <pre>
- *   int16 version 0, int64 fingerprint, int32 count, per result: int8 outcome, int64 before,
- *   int64 after. A failed result adds: STRING reason, compact string message,
+ *   int16 version 0, int64 fingerprint, int32 count, per result: int8 outcome,
+ *   int64 previous offset, int64 current offset.
+ *   A failed result adds: STRING reason, compact string message,
  *   unsigned varint metadata count, per entry: compact string name, compact string value
  * </pre>
  *

@@ -54,24 +54,24 @@ public final class CleanedSegment {
   /**
    * Appends the retained records of a segment.
    *
-   * @param survey the source segment and the records that compaction removes from it
+   * @param plan the source segment and the records that compaction removes from it
    * @param isLast whether the segment is the last of its group. If so, its last batch is kept even
    *     if all of its records are removed, so that recovery sees no offset gap before the next
    *     segment.
    */
-  void appendRetainedRecords(SegmentCleaningPlan survey, boolean isLast, Cancellation cancellation)
+  void appendRetainedRecords(SegmentCleaningPlan plan, boolean isLast, Cancellation cancellation)
       throws IOException {
-    SealedBatches batches = new SealedBatches(survey.segment().view(), cancellation);
+    SealedBatches batches = new SealedBatches(plan.segment().view(), cancellation);
     int firstRecordIndex = 0;
     while (batches.next()) {
       RecordBatch batch = batches.batch();
       boolean copyUnchanged = SegmentCleaningPlan.isTransactionMetadata(batch);
       int count = copyUnchanged ? 0 : batch.recordCount();
-      if (copyUnchanged || (count > 0 && survey.retainsAll(firstRecordIndex, count))) {
+      if (copyUnchanged || (count > 0 && plan.retainsAll(firstRecordIndex, count))) {
         add(batch.bytes());
-      } else if (!survey.retainsNone(firstRecordIndex, count)) {
+      } else if (!plan.retainsNone(firstRecordIndex, count)) {
         int batchStartIndex = firstRecordIndex;
-        add(filter.filter(batch, i -> !survey.removedRecords().get(batchStartIndex + i)));
+        add(filter.filter(batch, i -> !plan.removedRecords().get(batchStartIndex + i)));
       } else if (isLast && batches.isLast()) {
         add(BatchFilter.emptyCopy(batch));
       }

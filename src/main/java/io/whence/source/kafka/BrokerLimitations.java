@@ -69,7 +69,7 @@ final class BrokerLimitations {
   void log() {
     log("topic IDs", topicIdWarning());
     log("replication", replicationWarning());
-    log("sizes", compactions.sizeWarning());
+    log("log sizes", compactions.sizeWarning());
   }
 
   private void log(String kind, Optional<String> warning) {

@@ -217,7 +217,7 @@ class DecodeIT {
   }
 
   @Test
-  void readExceedingResponseSizeLimit_jsonlFetchesAllPagesButTablePrintsAWarning() {
+  void readExceedingResponseSizeLimit_printsAllRecordsInJsonlFormatAndWarnsInTableFormat() {
     assertThat(run("read large:0 --max 4 --format jsonl --base64").offsets())
         .containsExactly(0L, 1L, 2L, 3L);
     run("read large:0").assertFailed(0, "continue with --offset 1");

@@ -170,7 +170,7 @@ class KafkaSourceIT {
    * worker pool slot.
    */
   @Test
-  void readBelowLogStart_failsWithOutOfRangeAndHoldsNoWorkerSlotWhileWaitingForKafka()
+  void readBelowLogStartOffset_failsWithOutOfRangeAndNotifiesWaitListenerBeforeBlocking()
       throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {

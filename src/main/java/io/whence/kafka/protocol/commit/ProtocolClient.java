@@ -77,8 +77,8 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   /**
-   * Repeats an operation after retriable errors, and throws {@link TimeoutException} at the
-   * deadline.
+   * Runs an operation against the coordinator or leader that {@code route} identifies. Repeats it
+   * after retriable errors, and throws {@link TimeoutException} at the deadline.
    */
   <T> T retry(Route route, Deadline deadline, Function<Endpoint, T> operation) {
     Backoff concurrentTransactionsBackoff = Backoff.forMarkers();

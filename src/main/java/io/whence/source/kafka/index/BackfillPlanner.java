@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the offset at which each replica's backfill must start. A backfill extends a replica
- * to older offsets. A partition is checked again when queries request an earlier time, its log is
+ * to older offsets, back to the time that {@link IndexDemand} requires for the topic. A partition
+ * is checked again when queries request an earlier time, its log is
  * truncated or its first offset moves. Thread safety: the indexer thread writes; any thread may
  * read.
  *
@@ -37,8 +38,8 @@ public final class BackfillPlanner {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
   /**
-   * The initial and the maximum number of offsets that are backfilled from the end (the tail) of an
-   * idle partition, which has no record at or after the requested time.
+   * The initial and the maximum number of offsets to backfill at the end (the tail) of an idle
+   * partition. A partition is idle if it has no record at or after the requested time.
    */
   private static final long MIN_TAIL_OFFSETS = 64;
 
@@ -257,6 +258,10 @@ public final class BackfillPlanner {
     return OptionalLong.of(Math.max(offset, lookup.prefix().startOffset()));
   }
 
+  /**
+   * Stores the lookup's time as an upper bound for the timestamps in the unreplicated prefix,
+   * which then needs no backfill. The bound is not stored if the log was truncated in the meantime.
+   */
   private OptionalLong storeTimestampBound(Lookup lookup) {
     if (lookup.inputs().truncationCount() == lookup.partition().truncations()) {
       lookup

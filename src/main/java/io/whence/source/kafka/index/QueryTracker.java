@@ -11,10 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks the queries of a source that indexes topics on demand. It updates the {@link IndexDemand},
- * and queues notices that inform the other Whence nodes of those queries. A usage notice reports
- * that a topic's index is in use. A prime notice reports the time queried by a lookup that the
- * brokers served, so that an index can later start from that time. Thread-safe; no method does I/O,
+ * which holds the time from which each topic should be indexed. Thread-safe; no method does I/O,
  * and only the indexer calls {@link #update}.
+ *
+ * <p>This class also queues two kinds of notice for the other Whence nodes. A <i>usage notice</i>
+ * reports that a topic's index is in use. A <i>miss notice</i> reports the timestamp of a lookup
+ * that had to be sent to the brokers, so that an index can later start from that time (see {@link
+ * LookupHistory}).
  */
 public final class QueryTracker {
   private static final int MAX_NOTICES = 100;
@@ -34,10 +37,10 @@ public final class QueryTracker {
   /** When a topic's last usage notice was queued, and the queried time that it reported. */
   private record LastUsageNotice(long atMs, long fromMs) {}
 
-  QueryTracker(IndexDemand demand, LookupHistory history, Runnable onDemandExtended) {
+  QueryTracker(IndexDemand demand, LookupHistory history, Runnable indexExtensionListener) {
     this.demand = demand;
     this.history = history;
-    this.onDemandExtended = onDemandExtended;
+    this.onDemandExtended = indexExtensionListener;
   }
 
   /** See {@link io.whence.source.LogSource#requestIndex}. */
@@ -53,9 +56,9 @@ public final class QueryTracker {
 
   /** See {@link io.whence.source.LogSource#recordQuery}. */
   public void recordQuery(FollowedTopic topic, boolean localOnly) {
-    Long primedMs = localOnly ? history.primedMs(topic.id()) : null;
-    if (primedMs != null && !demand.covers(topic.id(), primedMs)) {
-      request(topic, primedMs);
+    Long earliestMissMs = localOnly ? history.primedMs(topic.id()) : null;
+    if (earliestMissMs != null && !demand.covers(topic.id(), earliestMissMs)) {
+      request(topic, earliestMissMs);
     }
     TopicDemand topicDemand = demand.find(topic.id());
     if (topicDemand != null && !topicDemand.queriedSinceUpdate) {
@@ -95,7 +98,7 @@ public final class QueryTracker {
   }
 
   /**
-   * Updates the time of last use of the topics queried since the last call. It also queues notices,
+   * Updates the last-used time of each topic that was queried since the previous call. It also queues notices,
    * so that the other nodes do not expire their replicas of those topics.
    */
   void update() {

@@ -3,7 +3,10 @@ package io.whence.source.kafka.index;
 import io.whence.model.TopicId;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The requested start time and the usage of a topic's on-demand index. Thread-safe. */
+/**
+ * The state of a topic's on-demand index: the time from which the topic should be indexed (its
+ * <i>demand</i>), and when the index was last used. Thread-safe.
+ */
 final class TopicDemand {
   final String name;
   final TopicId id;
@@ -11,7 +14,7 @@ final class TopicDemand {
   final AtomicLong backfilledBytes;
   final long createdNanos = System.nanoTime();
 
-  /** Whether an operator started the index. */
+  /** Whether an operator started the index, in which case it never expires. */
   volatile boolean pinned;
 
   /** The time of the last query on any node. */
@@ -23,7 +26,10 @@ final class TopicDemand {
    */
   volatile boolean queriedSinceUpdate;
 
-  /** The number of partitions, counted from partition 0, whose replicas may be opened. */
+  /**
+   * The number of partitions, counted from partition 0, whose replicas may be opened. It grows
+   * gradually, because the opening of replicas is rate-limited.
+   */
   volatile int admittedPartitions;
 
   /** The fields that are stored on disk. A {@code lastUsedMs} of 0 marks a dropped index. */

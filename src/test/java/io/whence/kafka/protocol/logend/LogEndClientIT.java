@@ -35,7 +35,7 @@ class LogEndClientIT {
   private TopicId id;
 
   @Test
-  void listLogEnds_realBroker_returnsOffsetsOrFallsBackIfMetadataIsStaleOrBrokerIsPaused()
+  void listLogEnds_returnsEndOffsetsUnlessMetadataIsStaleOrBrokerIsPaused()
       throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
