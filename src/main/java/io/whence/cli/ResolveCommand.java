@@ -64,6 +64,7 @@ final class ResolveCommand implements Callable<Integer> {
       ResolveTimestampRequest request = request(client, target);
       ResolveTimestampResponse response = resolve(client, request);
       if (exactness.exact()) {
+        // Resume any scans for out-of-order records that the server stopped at its scan limit.
         response = new ExactScan(client, output).complete(request, response);
       }
       if (!output.isTable() && !position.note().isEmpty()) {
@@ -135,6 +136,7 @@ final class ResolveCommand implements Callable<Integer> {
                 result -> table.print(response, result, query.isolationLabel(), position.note()));
       }
     }
+    // A "bounded" result may be incomplete, because the server stopped its scan early.
     BoundedResults.printSummaryNote(
         response.getResultsList().stream().map(BoundedResults::of), output);
     output.warnOfRetention(partitionsWithDeletedRecords(response));

@@ -17,7 +17,8 @@ public interface PeerViews {
   PeerViews NONE = new PeerViews() {};
 
   /**
-   * Returns a view whose lookups are suspended until {@link #exchange} has fetched their results.
+   * Returns a view of a peer's replica. A lookup in the view queues a request, and throws {@link
+   * io.whence.remote.ResponsePending} until {@link #exchange} has fetched the result.
    * The peer checks that its replica has reached the leader's log end. Returns empty once it is
    * known that no peer can serve the partition.
    */

@@ -10,8 +10,8 @@ import java.util.List;
  * @param bytes record batches; the first may start before the offset and the last may be truncated
  * @param aborted the aborted transactions that overlap the batches; empty for {@code
  *     read_uncommitted}
- * @param batchBytesHint a hint for sizing the next fetch: the size of the largest batch that comes
- *     first in any partition of the response; 0 if the response had no records
+ * @param batchBytesHint a hint for sizing the next fetch. The first batches of all partitions in
+ *     the response are compared, and this is the size of the largest one, or 0 if the response had no records
  */
 public record FetchedBatches(
     long fetchOffset,

@@ -5,7 +5,7 @@ import io.whence.model.RecordTimes;
 import java.util.Optional;
 
 /**
- * The records of a time window that were found by fetching from the partition leader. The window's
+ * The result of a time window lookup that fetched records from the partition leader. The window's
  * offset range runs from its first record to its last record, and can also contain records whose
  * timestamps are outside the window.
  *

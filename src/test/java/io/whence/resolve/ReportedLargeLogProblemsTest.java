@@ -64,7 +64,7 @@ class ReportedLargeLogProblemsTest extends WrittenLogFixture {
 
   @Test
   void randomLogs_timeAndOffsetLookups_findTheSameRecord() {
-    System.out.println("ReportedLargeLogProblemsTest seed=" + SEED);
+    System.out.println("LargeLogRegressionTest seed=" + SEED);
     for (int i = 0; i < 200; i++) {
       RandomLog random = new RandomLogGenerator(SEED + i).generate();
       random.write(directory);

@@ -30,6 +30,8 @@ import java.util.TreeMap;
 /**
  * Loads a partition directory written by a broker, without modifying it. Applies the broker's crash
  * recovery in memory. Not thread-safe; create one per partition.
+ *
+ * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class ArchivedLog {
   private final Path directory;
@@ -37,6 +39,7 @@ public final class ArchivedLog {
   private final ArchivedIndexCache cache;
   private final MissingSegments missingSegments;
   private final List<SegmentView> segments = new ArrayList<>();
+  /** The corrupt, missing or unsupported offset ranges found so far. */
   private final List<Damage> damages = new ArrayList<>();
 
   /**
@@ -169,7 +172,7 @@ public final class ArchivedLog {
 
   /**
    * Checks whether the broker's index files refer to records beyond the end of the most recently
-   * loaded segment. If they do, records those offsets as missing and returns true.
+   * loaded segment. If they do, this method marks those offsets as missing and returns true.
    */
   private boolean reportTruncation(Path path, OptionalLong nextBase) {
     SegmentIndex last = lastIndex();

@@ -99,7 +99,8 @@ final class FollowedSegments extends LogSegments {
 
   /**
    * Returns a snapshot of all written data. {@code prefix} describes the leader's records that
-   * precede this replica's first offset, and is null if there are none.
+   * precede this replica's first offset, and is null if there are none. {@code committedTimelines}
+   * serves read_committed lookups.
    */
   LogSnapshot snapshot(
       AbortedTransactions transactions,
@@ -169,6 +170,7 @@ final class FollowedSegments extends LogSegments {
    */
   boolean trimToLogStart() {
     LogSegment first = segments.get(0);
+    // A timeline is untrimmable if an earlier attempt at this offset failed because of corruption.
     if (logStartOffset <= first.baseOffset() || first.view().slot().isUntrimmable(logStartOffset)) {
       return false;
     }

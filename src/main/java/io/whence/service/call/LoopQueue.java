@@ -71,18 +71,19 @@ public final class LoopQueue {
   }
 
   private void advance(PendingTask pending) {
-    SlicedTask.AdvanceStatus step;
+    SlicedTask.AdvanceStatus status;
+    // If the task was waiting for a broker, stop counting its buffers against MAX_WAITING_BYTES.
     pending.release();
     boolean mayWaitForBroker =
         totalWaitingBytes < MAX_WAITING_BYTES
             && waitingBytes.getOrDefault(pending.owner(), 0L) < MAX_WAITING_BYTES / 2;
     try {
-      step = pending.task().advance(new TimeSlice(threads.nanoClock(), mayWaitForBroker));
+      status = pending.task().advance(new TimeSlice(threads.nanoClock(), mayWaitForBroker));
     } catch (RuntimeException | Error e) {
       switchToNextTask(() -> pending.end(e));
       return;
     }
-    switch (step) {
+    switch (status) {
       case DONE -> switchToNextTask(() -> pending.end(null));
       case YIELD -> loop.execute(() -> advance(pending));
       case NEEDS_IO -> switchToNextTask(() -> scheduleOnWorker(pending));
@@ -131,6 +132,7 @@ public final class LoopQueue {
       moveToWorker(pending);
     } else {
       pending.task().reset();
+      // unclaim() gives up ownership of the task, and returns false if the task was cancelled.
       if (pending.unclaim()) {
         workerBacklog.add(pending);
       }

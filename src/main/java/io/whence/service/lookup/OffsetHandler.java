@@ -135,8 +135,8 @@ public final class OffsetHandler {
     }
 
     /**
-     * Returns the rule for when the local replica must catch up with the partition leader. It must
-     * catch up if no record was found, because the leader may already have the record. Results from
+     * Returns the rule that decides when the local replica must catch up with the partition leader.
+     * The replica must catch up if no record was found, because the leader may already have the record. Results from
      * another Whence node are exempt, because that node applies the same rule.
      */
     private FreshnessRule<Lookup, OffsetAnswer> freshnessRule() {
@@ -149,6 +149,7 @@ public final class OffsetHandler {
           (key, answer) -> !answer.hasRecord() && answer.getOrigin() != Protos.origin(Origin.PEER));
     }
 
+    /** Returns a query's result. A failure of its partition does not fail the whole call. */
     OffsetQueryResult queryResultOrError(int index, OffsetQuery query, Results results) {
       return PartitionGuard.isolate(
           scope,
@@ -206,6 +207,7 @@ public final class OffsetHandler {
               .setOffset(offset)
               .setOutcome(Protos.outcome(resolution.outcome()))
               .setExact(resolution.exact())
+              // start_cut means that the record at the requested offset has been deleted.
               .setStartCut(resolution.belowLogStart())
               .setOrigin(Protos.origin(resolution.origin()));
       RecordStamp record = resolution.record();

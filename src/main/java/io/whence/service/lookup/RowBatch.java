@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request may need a <i>confirmation</i>: it fetches the log end offsets from the partition
  * leaders and waits for Whence's local replicas to reach them. A partition that needs one is
- * <i>deferred</i>. Batches run before the confirmation completes, so the result of a deferred
+ * <i>deferred</i>. A batch is resolved before the confirmation completes, so the result of a deferred
  * partition is provisional. A replica's <i>staleness</i> is the time since it was last confirmed.
  *
  * <p>Not thread-safe.
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class RowBatch {
   private final PartitionResolver resolver;
   private final PartitionReads reads;
+  /** The reusable buffers of this request. */
   private final Workspace workspace;
   private final TimestampResults results;
   private final IsolationLevel isolation;
@@ -92,10 +93,12 @@ final class RowBatch {
         } else if (topic.isDeferred(partition)) {
           // Store a staleness of 0, which will be correct once the confirmation succeeds.
           results.stalenessMs[startRow + i] = 0;
+          // Skip an outdated partition, because its lookup must run after the confirmation.
           batch.set(i, topic.isOutdated(partition) ? null : topic.snapshot(partition));
           freshRowsMask |= 1L << i;
         } else {
           // Cache the snapshot only if the same partition may occur again in this request.
+          // currentStalenessMs() and currentSnapshot() bypass that cache.
           long stalenessMs =
               hasNoDuplicatePartitions
                   ? topic.currentStalenessMs(partition)

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class TimestampResults {
   private static final byte NO_RECORD = 0;
   private static final byte HAS_RECORD = 1;
+
+  /** The row's result is stored as a protobuf message; see {@link #message}. */
   private static final byte HAS_MESSAGE = 2;
+
   private static final int UNSET = -1;
 
   int[] partition = {};
@@ -40,7 +43,10 @@ final class TimestampResults {
   long[] logStartOffset = {};
   long[] endOffset = {};
 
-  /** 1 if records that were deleted from the start of the log could have changed the result. */
+  /**
+   * 1 if records that were deleted from the start of the log could have changed the result. The
+   * protobuf field is named {@code start_cut}.
+   */
   byte[] affectedByDeletedRecords = {};
 
   /** For an all_after query, the lowest offset from which no record is older than the target. */

@@ -68,7 +68,10 @@ public final class IndexHandlers {
                     .build());
   }
 
-  /** Handles {@link #PEER_START}. */
+  /**
+   * Handles {@link #PEER_START}. A call from a peer can access only one source, which the empty
+   * source name selects.
+   */
   public static Uni<Empty> startForPeer(StartIndexRequest request, CallScope scope) {
     String topic = request.getTopic();
     return applyLocally(

@@ -208,7 +208,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void applyOfOutdatedPlanRetriedWithDifferentOptions_returnsSameError() {
+  void outdatedPlan_retryWithDifferentFallbackChoice_failsWithSameError() {
     ResetPlan plan = plan(TO_2, P0, P2);
     FallbackDecision accept = new FallbackDecision(FallbackChoice.ACCEPT, Set.of());
     FallbackDecision leaveOut = new FallbackDecision(FallbackChoice.LEAVE_OUT, Set.of());

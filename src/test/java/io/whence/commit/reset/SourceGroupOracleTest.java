@@ -16,7 +16,7 @@ class SourceGroupOracleTest {
 
   @Test
   void translateGroupOffsetToMirroredTopic_randomLogs_neverSkipsAnUnreadRecord() {
-    RandomLogs.check("SourceGroupOracleTest", LOGS, MIN_PLANS, SourceGroupOracleTest::check);
+    RandomLogs.check("OffsetTranslationRandomizedTest", LOGS, MIN_PLANS, SourceGroupOracleTest::check);
   }
 
   private static long check(RandomLog log, LogSnapshot snapshot, long seed) {

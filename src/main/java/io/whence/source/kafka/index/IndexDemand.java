@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Tracks which topics should be indexed and from which time, according to the settings and past
  * queries. Thread-safe; only {@link #partitionCount} does I/O.
  *
- * <p>A topic's demand is the time from which it should be indexed. An index is pinned if an
+ * <p>A topic's <i>demand</i> is the requested start time of its index.
+ * Queries for earlier timestamps move that time back. An index is <i>pinned</i> if an
  * operator started it; a pinned index never expires.
  */
 public final class IndexDemand {
@@ -65,14 +66,14 @@ public final class IndexDemand {
     return start.isEager() || topics.containsKey(topic);
   }
 
-  /** Returns whether a topic's demand already starts at or before a queried time. */
+  /** Returns whether a topic's requested start time is already at or before a queried time. */
   boolean covers(TopicId topic, long fromMs) {
     TopicDemand demand = topics.get(topic);
     return demand != null && demand.fromMs.get() <= Math.max(0, fromMs);
   }
 
   /**
-   * Creates or extends a topic's demand so that it covers a queried time, and updates the topic's
+   * Requests that a topic's index cover a queried time, and updates the topic's
    * time of last use.
    */
   TopicDemand request(FollowedTopic topic, long fromMs) {
@@ -85,7 +86,7 @@ public final class IndexDemand {
   }
 
   /**
-   * Returns the time to pass to {@link #request} in order to reproduce a topic's demand on another
+   * Returns the time to pass to {@link #request} so that a topic's index gets the same start time on another
    * node.
    */
   static long queriedMs(TopicDemand demand) {
@@ -143,7 +144,7 @@ public final class IndexDemand {
     return new TopicId(new UUID(~id.getMostSignificantBits(), ~id.getLeastSignificantBits()));
   }
 
-  /** Adds the demand that other nodes {@link #export exported}. */
+  /** Merges the index start times and pins that other nodes {@link #export exported}. */
   public void merge(Collection<FollowedTopic> followedTopics, Map<TopicId, Long> exported) {
     for (FollowedTopic topic : followedTopics) {
       Long fromMs = exported.get(topic.id());
@@ -176,6 +177,7 @@ public final class IndexDemand {
   }
 
   private void restore(String name, TopicId topic, StoredDemand stored) {
+    // A last-use time of 0 marks a dropped index.
     if (stored.lastUsedMs() == 0) {
       dropped.putIfAbsent(topic, new DroppedIndex(name, System.nanoTime()));
       return;
