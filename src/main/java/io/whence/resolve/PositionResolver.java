@@ -43,7 +43,7 @@ final class PositionResolver {
     long end = hit.map(RecordStamp::offset).orElse(endOffset);
     search.requireReadable(logStartOffset, end, Math.max(targetMs, 0));
     if (hit.isEmpty()) {
-      if (!search.hasRecords(true)) {
+      if (!search.hasRecords(/* timestampedOnly= */ true)) {
         search.requireAllReadable();
       }
       return noMatchResolution(Outcome.AFTER_END, false);
@@ -122,7 +122,7 @@ final class PositionResolver {
 
   private Resolution noMatchResolution(
       Outcome outcomeIfTimestamped, boolean affectedByDeletionIfTimestamped) {
-    boolean hasTimestamps = search.hasRecords(true);
+    boolean hasTimestamps = search.hasRecords(/* timestampedOnly= */ true);
     Outcome outcome =
         hasTimestamps ? outcomeIfTimestamped : outcomeUnlessLogIsEmpty(Outcome.NO_TIMESTAMP);
     boolean affectedByDeletion =
@@ -132,7 +132,7 @@ final class PositionResolver {
   }
 
   private Outcome outcomeUnlessLogIsEmpty(Outcome outcomeIfNotEmpty) {
-    return search.hasRecords(false) ? outcomeIfNotEmpty : Outcome.EMPTY;
+    return search.hasRecords(/* timestampedOnly= */ false) ? outcomeIfNotEmpty : Outcome.EMPTY;
   }
 
   private boolean isFirstAfterDeletedRecords(RecordStamp record) {

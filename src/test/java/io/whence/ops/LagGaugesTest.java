@@ -95,7 +95,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void groupTopicPairsBeyondSeriesLimit_areAggregatedUnderOtherLabel() {
+  void groupTopicPairsBeyondSeriesLimit_areAggregatedIntoOneOverflowSeries() {
     LagGauges gauges = new LagGauges("prod", 3, registry);
 
     update(
@@ -179,7 +179,7 @@ class LagGaugesTest {
   }
 
   @Test
-  void groupNamedLikeReservedOtherLabel_isAggregatedUnderThatLabel() {
+  void groupIdEqualsTheReservedOverflowLabel_isAggregatedIntoTheOverflowSeries() {
     LagGauges gauges = new LagGauges("prod", 5, registry);
 
     update(gauges, lag("_other", "_other", 1, 5_000), lag("a", "t", 2, 0));

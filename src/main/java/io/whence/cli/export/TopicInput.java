@@ -66,11 +66,13 @@ record TopicInput(
               + plan.eventTimeSuffix()
               + "; the event time is not used as the timestamp of the copied records");
     }
+    // Warn that offsets outside the time window will be read to find out-of-order records.
     selection.announceSearch(
         plan,
         Stream.concat(plan.unsearchedBefore.stream(), plan.unsearchedAfter.stream()).toList());
     ReplayState state = new ReplayState(identity, plan.fromMs, plan.toMs, partitionRanges);
     if (!plan.skippedRanges.isEmpty()) {
+      // Some offsets will not be searched, so the replay may miss out-of-order records.
       state.markBounded();
     }
     return state;

@@ -215,7 +215,7 @@ public final class LagCommand implements Callable<Integer> {
     unusedOptions.checkZone();
     unusedOptions.warnIf(!listsAllGroups(), "without --all-groups", "--sort");
     unusedOptions.warnIf(watch == null, "without --watch", "--rounds");
-    unusedOptions.warnIf(true, "in Whence; whence offsets shows leader epochs", "--verbose");
+    unusedOptions.warnIf(true, "in Whence; 'whence offsets' shows leader epochs", "--verbose");
     unusedOptions.warnIf(output.isTable() && isSummary(), "on a summary; add --offsets", "--wide");
     if (output.json()) {
       unusedOptions.warnIf(true, "with --format json, which has both sums and partitions", "--sum");
@@ -230,7 +230,7 @@ public final class LagCommand implements Callable<Integer> {
   }
 
   private Function<Client, LagReport> query() {
-    List<TopicPartitions> scopes = topics.selectedPartitions(List.of());
+    List<TopicPartitions> selectedPartitions = topics.selectedPartitions(List.of());
     List<String> groupIds = Stream.concat(groups.stream(), groupOptionValues.stream()).toList();
     if (groupIds.isEmpty() != listsAllGroups()) {
       throw new BadInputException("GROUP", groupSelectionError());
@@ -244,12 +244,12 @@ public final class LagCommand implements Callable<Integer> {
             .setIncludeMembers(showsAllFields())
             .build();
     if (listsAllGroups()) {
-      return client -> LagReport.forAllGroups(client, requestTemplate, scopes, filter, order);
+      return client -> LagReport.forAllGroups(client, requestTemplate, selectedPartitions, filter, order);
     }
     return states != null || members
         ? client ->
-            LagReport.forGroupIdsWithMembers(client, requestTemplate, groupIds, scopes, filter)
-        : client -> LagReport.forGroupIds(client, requestTemplate, groupIds, scopes);
+            LagReport.forGroupIdsWithMembers(client, requestTemplate, groupIds, selectedPartitions, filter)
+        : client -> LagReport.forGroupIds(client, requestTemplate, groupIds, selectedPartitions);
   }
 
   private String groupSelectionError() {
@@ -347,12 +347,12 @@ public final class LagCommand implements Callable<Integer> {
     GetGroupLagResponse response = report.lag();
     if (response.getResultsCount() == 0) {
       boolean filtered = pattern != null || filtersByState();
-      List<TopicPartitions> scopes = topics.selectedPartitions(List.of());
+      List<TopicPartitions> selectedPartitions = topics.selectedPartitions(List.of());
       output.line(
           (filtered ? "no group matches" : "no group has committed offsets")
-              + (scopes.isEmpty()
+              + (selectedPartitions.isEmpty()
                   ? ""
-                  : " in " + DisplayText.printable(PartitionSet.of(scopes).toString())));
+                  : " in " + DisplayText.printable(PartitionSet.of(selectedPartitions).toString())));
     } else if (isSummary()) {
       table.printSums(report, isolation.label());
     } else {

@@ -32,7 +32,7 @@ final class GroupsBuilder {
   /**
    * Applies a record.
    *
-   * @param position the record's offset
+   * @param position the record's offset in the offsets topic
    * @throws MalformedRecordException if an offset value is malformed
    */
   void add(
@@ -106,6 +106,8 @@ final class GroupsBuilder {
 
   private CommittedOffset toCommittedOffset(
       long position, OffsetValue value, List<SourceRecord.Header> headers) {
+    // Whence stores commit history in a record header (the ChangeNote). A renewal commits the same
+    // offset again, so the last change is still the earlier record that the header points to.
     Optional<ChangeNote> note = ChangeNote.find(headers);
     long changePosition =
         note.filter(ChangeNote::renewal).map(ChangeNote::previousPosition).orElse(position);

@@ -55,8 +55,8 @@ import org.apache.kafka.common.KafkaException;
  * #warnings} then reports this risk.
  *
  * <p>The coordinator does not report an offset's commit time, topic ID, committing client or expiry
- * time, so the returned offsets lack these fields. Results of requests with an ID are cached in
- * memory, or, when Whence runs as a cluster, in a Kafka topic that all nodes share (the state
+ * time, so the returned offsets lack these fields. To deduplicate retries, the result of a commit
+ * that has a request ID is cached in memory, or, when Whence runs as a cluster, in a Kafka topic that all nodes share (the state
  * topic). In that mode, guarded commits never fall back to non-transactional commits.
  *
  * <p>Thread-safe. Methods without a {@link BrokerWait} may block on the brokers, so do not call
@@ -281,7 +281,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Reads the matching groups with one request per coordinator and batch. An unreachable
+   * Reads the matching groups in batches, with one request per batch to each coordinator. An unreachable
    * coordinator fails only its own groups.
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if the groups cannot be listed

@@ -24,6 +24,7 @@ final class PendingCommit {
   private final CommitCall call;
   private final Cancellation cancellation;
 
+  /** The result of validating each entry against its topic and partition. */
   private List<EntryPrecheck> prechecks = List.of();
 
   /**
@@ -144,6 +145,7 @@ final class PendingCommit {
     if (isDone()) {
       return;
     }
+    // If this call may still succeed on another node, the error reports an unknown outcome.
     if (!earlierResults.isEmpty()
         && call.markUnknownIfDelivered(cause) instanceof WhenceException whenceError) {
       succeed(

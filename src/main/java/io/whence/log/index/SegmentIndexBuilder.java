@@ -34,8 +34,13 @@ public final class SegmentIndexBuilder {
   private long nextOffset;
   private int sizeBytes;
   private TimestampHealth timestamps = TimestampHealth.NONE;
+
+  /** The largest timestamp in any batch header so far, or -1 if there is none. */
   private long headerMaxMs = -1;
+
+  /** The last offset of the first batch whose header has that timestamp. */
   private long headerMaxOffset;
+
   private long firstBatchMaxMs = -1;
 
   /**
@@ -209,12 +214,13 @@ public final class SegmentIndexBuilder {
     columns.timestampedCounts[block] = openBlock.timestampedCount();
     columns.transactional[block] = openBlock.transactional();
     if (block % BlockArrays.GROUP_SIZE == BlockArrays.GROUP_SIZE - 1) {
+      // Store the timestamp range of this group of blocks, so that searches can skip the group.
       columns.closeGroup(block);
     }
   }
 
   private TimestampHealth timestampStatsOf(BatchStats batch) {
-    long disorderAcrossBatches =
+    long outOfOrderAcrossBatchesMs =
         batch.timestampedCount() > 0 && timestamps.maxMs() > batch.minMs()
             ? timestamps.maxMs() - batch.minMs()
             : 0;
@@ -223,7 +229,7 @@ public final class SegmentIndexBuilder {
         batch.recordCount() - batch.timestampedCount(),
         batch.minMs(),
         batch.maxMs(),
-        Math.max(batch.disorderMs(), disorderAcrossBatches));
+        Math.max(batch.disorderMs(), outOfOrderAcrossBatchesMs));
   }
 
   private void addTransactionEvent(TransactionEvent event) {

@@ -12,8 +12,8 @@ public interface SlicedTask<R> {
   enum AdvanceStatus {
     DONE,
     /**
-     * The time slice has elapsed, or the remaining work needs so much memory that the task must
-     * queue with other large tasks.
+     * The time slice has elapsed, or the task is about to allocate large buffers. Yielding first
+     * lets the scheduler limit how many large tasks run concurrently.
      */
     YIELD,
     /** The next unit of work needs I/O, so the task must move to a worker. */

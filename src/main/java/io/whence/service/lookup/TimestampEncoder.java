@@ -99,6 +99,7 @@ public final class TimestampEncoder {
 
   /** Writes the answer for one partition as a nested {@link TimestampAnswer}. */
   void writeAnswer(TimestampResults rows, int row, Target target) {
+    // An error, or a result from a Kafka broker, is already stored as a protobuf message.
     TimestampAnswer message = rows.message(row);
     if (message != null) {
       out.writeMessage(TimestampQueryResult.ANSWERS_FIELD_NUMBER, message);
@@ -153,6 +154,7 @@ public final class TimestampEncoder {
 
   private int writeRemainingAnswerFields(
       byte[] buffer, int start, TimestampResults rows, int row, Target target) {
+    // The start_cut field means that deleted records could have changed the result.
     int position =
         writeVarintFieldUnlessZero(
             buffer,
@@ -186,7 +188,7 @@ public final class TimestampEncoder {
             compactionCheckAgeMs);
   }
 
-  /** Writes the rows {@code [first, end)} as packed arrays. */
+  /** Writes the rows {@code [first, end)} in columnar form, with one packed array per field. */
   void writeColumns(
       TimestampResults rows, int first, int end, Target target, boolean hasCompactionCheckAges) {
     int bodyStart = out.beginLengthDelimited(TimestampQueryResult.COLUMNS_FIELD_NUMBER);

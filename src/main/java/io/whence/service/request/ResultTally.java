@@ -14,7 +14,10 @@ import java.util.Locale;
  * thread-safe.
  */
 public final class ResultTally {
-  /** Metric labels, indexed by protobuf enum number. */
+  /**
+   * Metric labels, indexed by protobuf enum number. A position is the kind of lookup, such as
+   * earliest, latest or at or after a timestamp.
+   */
   private static final String[] POSITIONS = labels(PositionKind.getDescriptor(), "POSITION_KIND_");
 
   private static final String[] OUTCOMES = labels(Outcome.getDescriptor(), "OUTCOME_");

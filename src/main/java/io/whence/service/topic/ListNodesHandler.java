@@ -106,6 +106,7 @@ public final class ListNodesHandler {
     SourceHealth health = source.health();
     List<ReplicaProgress> replicas = source.replicas(topic -> true);
     int warmingCount = (int) replicas.stream().filter(ReplicaProgress::isWarming).count();
+    // A source that does not replicate from Kafka has no replicas, so count its partitions instead.
     boolean ownsLogs = !source.isFollower() && source.isReady();
     NodeState state =
         switch (health.state()) {

@@ -128,7 +128,7 @@ class ResetPlanExecutorTest extends CommandFixture {
   }
 
   @Test
-  void jsonWithApply_printsSkippedPartitionsToStandardError() {
+  void resetAppliedWithJsonOutput_printsSkippedPartitionsToStandardError() {
     var skipped = ResetResponses.reset(1, PlanOutcome.PLAN_OUTCOME_SKIP).setReason("deleted");
     server.answer(
         plan("g", move(0, 9, 1), skipped, ResetResponses.fallback(2))

@@ -98,7 +98,7 @@ class OffsetsMaintenanceTest {
   }
 
   @Test
-  void groupOffsetsExceedOneLogSegment_commitExpiryAndDeletionSucceed() {
+  void groupOffsetsExceedOneLogSegment_canBeCommittedExpiredAndDeleted() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 3_000, 0)) {
       dir.reopen(smallSegments(dir));
       List<CommitEntry> entries = new ArrayList<>();

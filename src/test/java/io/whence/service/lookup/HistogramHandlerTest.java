@@ -98,7 +98,7 @@ class HistogramHandlerTest {
   }
 
   @Test
-  void laggingReplica_recordsAreCountedAfterCatchUp_leaderlessPartitionReportsError(
+  void laggingReplica_countsRecordsAfterCatchingUpAndReportsErrorForLeaderlessPartition(
       @TempDir Path directory) throws IOException {
     try (ProbedSource logs = new ProbedSource(directory, NOW)) {
       logs.createTopic("t", 2);

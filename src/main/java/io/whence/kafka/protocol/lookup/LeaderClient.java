@@ -59,6 +59,8 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   @Override
   public CompletableFuture<ListedOffset> listOffset(
       Brokers.Target target, long timestampMs, Duration timeout) {
+    // MAX_TIMESTAMP is the ListOffsets sentinel -3. It and the lower sentinels need newer request
+    // versions, so they are sent separately.
     PartitionRequest.Api api =
         timestampMs <= MAX_TIMESTAMP
             ? PartitionRequest.Api.SPECIAL_TIMESTAMP

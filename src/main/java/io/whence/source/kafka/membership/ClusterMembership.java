@@ -46,28 +46,31 @@ public final class ClusterMembership implements Cluster {
   private volatile Roster roster = Roster.rejected("");
   private volatile String problem = "";
 
-  /** Whether this node is admitted, and every node restored from disk has rejoined or expired. */
+  /**
+   * Whether this node is admitted, and every node in the member list that was saved before the
+   * restart has rejoined or expired.
+   */
   private volatile boolean membershipConfirmed;
 
   private volatile boolean warm;
 
   /**
-   * Creates the membership. {@code localDemand} supplies the start time of each on-demand index on
-   * this node.
+   * Creates the membership. {@code indexStartTimesSupplier} supplies, for each topic that this node indexes on
+   * demand, the timestamp from which it is indexed.
    */
   public ClusterMembership(
       String source,
       ClusterOptions options,
       Supplier<Map<String, Object>> clientSettings,
       InstantSource clock,
-      Supplier<Map<TopicId, Long>> localDemand,
+      Supplier<Map<TopicId, Long>> indexStartTimesSupplier,
       MembershipEvents events) {
     this.options = options;
     this.group = options.groupId(source);
     this.self =
         new Member(options.nodeId(), options.address(), options.zone(), nodeKey.fingerprint());
     this.startedMs = clock.millis();
-    this.localDemand = localDemand;
+    this.localDemand = indexStartTimesSupplier;
     this.events = events;
     this.knownNodes = new KnownNodes(options.reassignDelay());
     this.placement = new Placement(self.id(), List.of(), options.replicationFactor());
@@ -105,8 +108,8 @@ public final class ClusterMembership implements Cluster {
   }
 
   /**
-   * Returns the start times of the on-demand indexes that the members reported in the last
-   * rebalance.
+   * Returns, for each topic that is indexed on demand, the earliest timestamp from which any member
+   * indexes it, as reported in the last rebalance.
    */
   public Map<TopicId, Long> demand() {
     return roster.demand();
@@ -124,7 +127,7 @@ public final class ClusterMembership implements Cluster {
   /**
    * Announces that this node has caught up with a placement, so that the previous owners of its
    * partitions can release their replicas. The call has no effect if the placement is outdated, or
-   * if it still includes nodes that were restored from disk and have not rejoined. In those cases,
+   * if it still includes nodes from the saved member list that have not rejoined. In those cases,
    * the other members may expect this node to host additional partitions.
    */
   public void markWarm(Placement appliedPlacement) {

@@ -17,11 +17,12 @@ import java.util.stream.Collectors;
  */
 record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
   /**
-   * The maximum total number of {@code demand} entries across all members. The limit is needed
+   * The maximum total number of index start times across all members. The limit is needed
    * because Kafka stores a group's subscriptions and assignments in one record of at most 1 MiB.
    */
   private static final int DEMAND_ENTRIES_PER_GROUP = 5_000;
 
+  /** A cluster with more nodes than this does not share index start times. */
   private static final int MAX_NODES_WITH_DEMAND = 100;
 
   static Roster rejected(String reason) {
@@ -29,11 +30,11 @@ record Roster(String rejection, List<Node> nodes, Map<TopicId, Long> demand) {
   }
 
   /**
-   * Truncates a {@code demand} map to one node's share of {@link #DEMAND_ENTRIES_PER_GROUP},
+   * Truncates a map of index start times to one node's share of {@link #DEMAND_ENTRIES_PER_GROUP},
    * keeping the topics with the earliest timestamps.
    */
-  static Map<TopicId, Long> truncateDemand(Map<TopicId, Long> demand, int nodeCount) {
-    return demand.entrySet().stream()
+  static Map<TopicId, Long> truncateDemand(Map<TopicId, Long> startTimes, int nodeCount) {
+    return startTimes.entrySet().stream()
         .sorted(Map.Entry.comparingByValue())
         .limit(
             nodeCount > MAX_NODES_WITH_DEMAND

@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes partitions to the fetchers once their start offset is known. An existing replica, or one
- * with {@code start=earliest}, is passed on immediately. Any other partition needs a ListOffsets
- * request first. Thread-safe.
+ * Passes partitions to the fetchers once their start offset is known. A partition is passed on
+ * immediately if its replica already has a position, or if the source is configured with {@code
+ * start=earliest}. Any other partition needs a ListOffsets request first. Thread-safe.
  *
  * <p>Invariants: no ListOffsets request is sent for a partition without a leader, each partition
  * has at most one lookup in flight, and a failed lookup is not retried until the next call to
