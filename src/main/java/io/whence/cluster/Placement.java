@@ -103,6 +103,11 @@ public final class Placement {
     return hosts;
   }
 
+  /**
+   * Selects the owners of a partition by rendezvous hashing, and lists the warm owners first. If an
+   * owner is not warm, the list continues with the warm nodes that would own the partition without
+   * the warming nodes, and then with the warming owners.
+   */
   private Hosts compute(TopicId topic, int partition) {
     long key = Rendezvous.key(topic, partition);
     List<Node> owners = allNodes.select(key, replicationFactor);

@@ -49,10 +49,10 @@ final class TimestampBlock {
   }
 
   /**
-   * Creates a block from the records near {@code offset}, which must be within {@code chunk}, the
-   * batches of one fetch response. Up to a quarter of the maximum block size is used for records
-   * before that offset.
+   * Creates a block from the records near {@code offset}. Up to a quarter of the maximum block size
+   * is used for records before that offset.
    *
+   * @param chunk the batches of one fetch response, which must cover {@code offset}
    * @param logEnd the offset at which copying stops, to exclude records whose transaction may still
    *     be aborted
    */

@@ -160,11 +160,13 @@ public final class Operations {
       ResetPlans plans,
       LagMonitors lagMonitors,
       InstantSource clock) {
+    // All timestamp lookups share this pool of reusable buffers.
     Workspaces workspaces = new Workspaces();
     peerRoutes =
         Stream.concat(lookupRoutes(resolver, watches, workspaces), otherPeerRoutes().stream())
             .toList();
 
+    // A Sliced operation runs in short time slices on the event loop, unless it needs I/O.
     resolveTimestamp =
         new Operation.Sliced<>(
             "ResolveTimestamp",

@@ -165,7 +165,7 @@ class TimeParserTest {
   }
 
   @Test
-  void digitsThatLookLikeADate_withExplicitUnitOrAllowUnusualOption_parseAsEpochTime() {
+  void digitsThatLookLikeADate_withExplicitUnitOrDateCheckDisabled_parseAsEpochTime() {
     assertThat(new TimeParser(Optional.empty(), Optional.empty(), true, NOW).parse("202403090200"))
         .isEqualTo(new ParsedTime.EpochMillis(202403090200L));
     assertThat(

@@ -156,6 +156,7 @@ final class ExportPlanner {
   }
 
   private static void setTimes(ResolveWindowRequest.Builder window, long fromMs, long toMs) {
+    // Turn off the server's check for times that are negative or do not look like milliseconds.
     window.setAllowUnusualTime(true);
     for (WindowQuery.Builder query : window.getQueriesBuilderList()) {
       query
@@ -225,6 +226,10 @@ final class ExportPlanner {
             });
   }
 
+  /**
+   * Returns a result whose range is the whole log. Its {@code start_cut} flag means that records
+   * deleted from the start of the log could have been in the window.
+   */
   private static WindowAnswer fullScanResult(LogBounds bounds) {
     return WindowAnswer.newBuilder()
         .setBounds(bounds)

@@ -83,9 +83,9 @@ final class PartitionPlanner {
   /**
    * Returns whether a partition that Whence cannot find may nevertheless exist, in which case
    * skipping it would leave the group partly reset. The partition may exist if Whence is configured
-   * to exclude the topic, or if the group has a committed offset for the partition. Kafka deletes
-   * committed offsets together with their topic, so such an offset suggests that Whence has not
-   * discovered the partition yet.
+   * to exclude the topic, or if the source replicates a Kafka cluster ({@code isFollower}) and the
+   * group has a committed offset for the partition. Kafka deletes committed offsets together with
+   * their topic, so such an offset suggests that Whence has not discovered the partition yet.
    */
   private boolean mayExist(PreResetState start, WhenceException failure) {
     return ExcludedTopic.isCauseOf(failure)
@@ -134,6 +134,13 @@ final class PartitionPlanner {
     return buildPlannedReset(start, log, target, warnings);
   }
 
+  /**
+   * Returns a warning that the replica may still contain records that Kafka has compacted away.
+   *
+   * @param checkAgeMs the time since the replica was last checked for such records, {@code
+   *     UNCHECKED} if it has not been checked since startup, or {@code NO_AGE} if there is no
+   *     replica or the topic is not compacted
+   */
   private static Optional<String> compactionWarning(long checkAgeMs) {
     if (checkAgeMs == PartitionLogs.NO_AGE) {
       return Optional.empty();

@@ -220,8 +220,8 @@ final class SegmentCheckpoint {
 
   /**
    * Returns the state for a scan that starts where the block index ends. The timeline file is
-   * written after the block index, so it may be missing or cover fewer records. This method reads
-   * the records that the timeline lacks from the log. Returns empty if those records do not match
+   * written after the block index, so it may be missing or cover fewer records. This method scans
+   * the log to add the missing records to the timeline. Returns empty if those records do not match
    * the block index. The caller must then scan the whole segment and report any corruption.
    */
   private Optional<ScanResumeState> resumeAfter(BlockIndexFile.Contents blockContents) {

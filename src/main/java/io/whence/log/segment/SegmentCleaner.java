@@ -38,7 +38,7 @@ public final class SegmentCleaner {
    * Rewrites segments that have removable records or can be merged. Skips segments that are deleted
    * concurrently because the log start offset advances.
    *
-   * @param sealed consecutive segments, oldest first
+   * @param sealed consecutive segments that no longer accept appends, oldest first
    * @param config limits the size of the rewritten segments
    * @param isInLog whether a segment is still in the log
    * @return the number of removed records
@@ -150,6 +150,7 @@ public final class SegmentCleaner {
       throw e;
     }
     install.run();
+    // Sealing fsyncs the replacement and writes its index files, so cached views become outdated.
     if (deleteReplacedSegments(group.segments(), cleaned) && context.seal(replacement)) {
       segments.invalidateSealedTable();
       onIndexed.run();

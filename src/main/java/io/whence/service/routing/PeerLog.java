@@ -32,7 +32,10 @@ final class PeerLog {
   private final TopicPartition partition;
   private final List<Member> replicas;
   private final boolean canUseBrokers;
+
+  /** Whether to use a reply in which some searches failed, instead of falling back to brokers. */
   private final boolean keepPartialResults;
+
   private final Set<LogSearch> queuedSearches = new LinkedHashSet<>();
   private final Map<LogSearch, SearchResult> results = new HashMap<>();
   private SearchProtocol.@Nullable Reply firstReply;
@@ -78,6 +81,7 @@ final class PeerLog {
   }
 
   private RuntimeException pendingOrFailureException() {
+    // A pin ID of 0 means that the peer did not retain its snapshot, so no later round can use it.
     if (failure == null && firstReply != null && firstReply.results().getPinId() == 0) {
       needsBrokers = true;
       failure = snapshotLostError();

@@ -41,8 +41,8 @@ final class CompactionFetcher {
   private static final int BATCH_PARTITIONS = 256;
 
   /**
-   * The bandwidth limit divided by this number is the rate that compaction checks are guaranteed,
-   * even while other downloads compete for bandwidth.
+   * Compaction checks can always download at the bandwidth limit divided by this number, even while
+   * other downloads compete for bandwidth.
    */
   private static final int BANDWIDTH_DIVISOR = 2;
 
@@ -86,8 +86,8 @@ final class CompactionFetcher {
       try {
         bytes += await(response).bytes().remaining();
       } catch (WhenceException e) {
-        // Fail the future, so that the CompactionPass that uses it does not wait for a second
-        // timeout.
+        // Fail the future, so that the CompactionPass that uses it does not wait for the same
+        // response and time out again.
         response.completeExceptionally(e);
       }
     }

@@ -119,7 +119,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final DelayedDeleter deleter;
   private final FollowingHealth health;
   private final Bandwidth bandwidth;
+
+  /** Tracks which topics should be indexed, and from which timestamp. */
   private final IndexDemand indexDemand;
+
   private final Indexer indexer;
   private final ServedTopics servedTopics;
   private final DownloadForecast forecast;
@@ -153,6 +156,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.tasks = newTasks();
     this.bandwidth = newBandwidth();
     this.indexDemand = newDemand();
+    // The "lanes" setting is the number of replica fetchers.
     this.fetchers = startFetchers(processLock == null ? 0 : options.lanes());
     this.configuredStart = startOffsets(options.limits().clamp(options.start()));
     this.earliestStart = startOffsets(new StartPoint.Earliest());
@@ -200,9 +204,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private Rebalancer newRebalancer(ClusterOptions membership) {
-    Rebalancer.SourceComponents parts =
+    Rebalancer.SourceComponents components =
         new Rebalancer.SourceComponents(topics, refresh, indexer, indexDemand);
-    return new Rebalancer(name, options, clients, membership, parts);
+    return new Rebalancer(name, options, clients, membership, components);
   }
 
   private ReplicaFetchers startFetchers(int count) {
@@ -331,8 +335,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   /**
-   * Creates the replica for an opened log. If the source indexes all topics from startup, a
-   * partition that was created after the first topic listing is replicated from its earliest
+   * Creates the replica for an opened log. If the source indexes all topics from startup ({@link
+   * StartPoint#isEager}), a partition that was created after the first topic listing is replicated from its earliest
    * offset, regardless of the configured start point.
    */
   private FollowedPartition createReplica(TopicId id, FollowedLog log) {
@@ -418,7 +422,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     tasks.scheduleWithFixedDelay(REPORT_INTERVAL, REPORT_INTERVAL, progress::report);
     tasks.scheduleWithFixedDelay(
         START_LOOKUP_INTERVAL, START_LOOKUP_INTERVAL, resolver::lookUpOffsets);
-    // The prober uses ListOffsets, which searches record timestamps and not event times.
+    // The prober finds an upper bound for the timestamps of the records that precede each replica's
+    // first offset. It uses ListOffsets, which searches record timestamps and not event times.
     if (eventTime.isEmpty()) {
       tasks.scheduleWithFixedDelay(
           PREFIX_PROBE_INTERVAL, PREFIX_PROBE_INTERVAL, prefixProber::check);
@@ -715,9 +720,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private void addToCatchUp(CatchUp catchUp, String topic, int[] partitions) {
-    // A replica that moves to another node is first added to the released replicas and then removed
-    // from its topic. Reading the topic before the released replicas therefore ensures that the
-    // replica is found in at least one of them.
+    // When a partition moves to another node, its replica is "released": it stays open only for
+    // running requests. The replica is first added to the released replicas and then removed from
+    // its topic. Reading the topic before the released replicas therefore ensures that the replica
+    // is found in at least one of them.
     Optional<FollowedTopic> replicatedTopic = topics.find(topic);
     IntStream.Builder unreleased = topics.hasReleased() ? IntStream.builder() : null;
     for (int i = 0; unreleased != null && i < partitions.length; i++) {

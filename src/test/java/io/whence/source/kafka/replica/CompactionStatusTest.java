@@ -54,7 +54,7 @@ class CompactionStatusTest {
   }
 
   @Test
-  void compactionEnabledLater_timeSinceCheckIsMeasuredFromWhenTopicWasLastUncompacted()
+  void compactionEnabledLater_checkAgeStartsWhenTopicWasLastSeenWithCompactionDisabled()
       throws IOException {
     status.markPolicyNotCompacted(at(10));
     status.markPolicyCompacted();
@@ -91,7 +91,7 @@ class CompactionStatusTest {
   }
 
   @Test
-  void prependRecordsDownloadedBeforeRestart_requiresAnotherCompactionCheck() throws IOException {
+  void prependingRecordsDownloadedBeforeRestart_requiresAnotherCompactionCheck() throws IOException {
     status.markPolicyCompacted();
     status.recordFinalCheck(at(20), 1);
     backfill(BEFORE_STARTUP);
