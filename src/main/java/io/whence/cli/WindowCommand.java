@@ -60,6 +60,7 @@ final class WindowCommand implements Callable<Integer> {
       ResolveWindowResponse response = client.resolver(r -> r.resolveWindow(request));
       long callDurationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
       if (exactness.exact()) {
+        // Resume the lookups that stopped at the server's scan limit.
         response = new ExactScan(client, output).complete(request, response);
       }
       window.notes().forEach(output::info);
@@ -123,6 +124,8 @@ final class WindowCommand implements Callable<Integer> {
             .setScan(exactness.options(output))
             .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(window.allowUnusualTime());
+    // A "bounded" result may be incomplete, because the server did not search every offset for
+    // out-of-order records.
     lateness
         .millis()
         .ifPresent(ms -> request.setMaxLatenessMs(ms).getScanBuilder().setAllowBounded(true));
@@ -138,8 +141,8 @@ final class WindowCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the partitions in which deleted records could have been in the window, which the server
-   * reports with the {@code start_cut} flag.
+   * Returns the partitions in which records of the window may already have been deleted. The server
+   * marks these partitions with the {@code start_cut} flag.
    */
   private static PartitionSet partitionsWithDeletedRecords(ResolveWindowResponse response) {
     PartitionSet partitions = new PartitionSet();

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Scan {
   /**
-   * How many fetches a probe may send before they count against the request's byte budget. A probe
+   * How many fetches a probe may send before they count against the limit on the bytes that one
+   * request may scan (its budget). A probe
    * usually needs a single fetch. It needs more only to skip a long run of aborted records or
    * transaction markers.
    */
@@ -26,7 +27,7 @@ final class Scan {
    * The purpose of a scan. The constants are ordered from highest to lowest scheduling priority.
    */
   enum Purpose {
-    /** A probe that ends at the first match. */
+    /** A probe that ends at the first record that matches the time filter. */
     FIRST,
     /** A probe that reads all of a short offset range, to find the last match in it. */
     PROBE,

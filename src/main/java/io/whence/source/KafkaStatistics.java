@@ -9,7 +9,12 @@ import java.util.OptionalLong;
  * that the brokers did not return in time. Thread-safe.
  */
 public interface KafkaStatistics {
-  /** The earliest timestamp among the partitions' first records, and the largest timestamp. */
+  /**
+   * The time range of a topic's records.
+   *
+   * @param firstMs the earliest timestamp among the first records of the partitions
+   * @param maxMs the largest timestamp in the topic
+   */
   record TimeRange(OptionalLong firstMs, OptionalLong maxMs) {
     public static final TimeRange UNKNOWN =
         new TimeRange(OptionalLong.empty(), OptionalLong.empty());

@@ -53,7 +53,7 @@ class LookupRegressionTest extends WrittenLogFixture {
   }
 
   @Test
-  void outOfOrderTimestamps_firstMatchDiffersFromOffsetAfterWhichAllRecordsMatch() {
+  void outOfOrderTimestamps_atOrAfterAndAllAfterLookupsReturnDifferentOffsets() {
     LogSnapshot log = load(log("0:500 1:100 2:600"));
 
     assertFound(resolve(log, new AtOrAfter(300)), 0, 500);

@@ -73,7 +73,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void fetchOfListedPartitions_keepsRequestOrder() {
+  void fetchOffsetForListedPartitions_returnsResultsInRequestOrder() {
     group.commit(group.request(entry(topic, 0, 1), entry(topic, 2, 0)));
     GroupOffsetsResult result = group.fetch(query(topics(topic, 2, 9, 0, 1), topics("gone", 4)), 0);
     assertThat(result.getOffsetsList())
@@ -87,7 +87,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void fetchOfATopic_includesPartitionsWithoutAnOffset() {
+  void fetchOffsetForWholeTopic_includesPartitionsWithoutAnOffset() {
     group.commit(entry(topic, 1, 0));
     GroupOffsetsResult result = group.fetch(query(topics(topic), topics("gone")), 0);
     assertThat(result.getOffsetsList())

@@ -103,7 +103,7 @@ final class ExportPlan {
         : " by event time " + String.join(" and ", eventTimeFields);
   }
 
-  /** Describes the number of offsets in ranges, and their size if it is known. */
+  /** Formats the total number of offsets in the given ranges and, if known, their size in bytes. */
   String describeSize(List<ExportRange> offsetRanges) {
     long offsets = 0;
     double bytes = 0;

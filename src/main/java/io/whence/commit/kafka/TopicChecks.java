@@ -52,7 +52,7 @@ final class TopicChecks {
   /** The default of the brokers' offset.metadata.max.bytes. */
   static final int METADATA_MAX_CHARS = 4096;
 
-  /** The placeholder log bounds for an entry whose offset may be outside the log. */
+  /** Placeholder log bounds that accept any offset, for an entry whose bounds were not fetched. */
   private static final LogBounds UNBOUNDED = new LogBounds(0, Long.MAX_VALUE);
 
   private static final int MAX_CACHED_TOPICS = 2_000;
@@ -64,9 +64,11 @@ final class TopicChecks {
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED_TOPICS).build();
 
   /**
-   * The topic ID, log bounds or rejection of each entry, in order.
+   * The result of checking the entries of a commit.
    *
-   * @param committed the group's stable offsets; present only if cached topic descriptions were
+   * @param prechecks for each entry, in order, either its topic ID and log bounds or the error that
+   *     rejects it
+   * @param committed the group's committed offsets, read with {@code require_stable}; present only if cached topic descriptions were
    *     used, because the offsets are then fetched together with the log bounds
    */
   record TopicCheckResult(List<EntryPrecheck> prechecks, Optional<Group> committed) {}

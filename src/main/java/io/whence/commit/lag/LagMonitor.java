@@ -31,9 +31,12 @@ public final class LagMonitor {
 
   private final InstantSource clock;
   private final LagReader reader = new LagReader();
+
+  /** Caches summaries of the records that each consumer group has not read yet. */
   private final UnreadCache cache =
       new UnreadCache(
           maxEntries(UNREAD_CACHE_BYTES, UnreadCache.ENTRY_BYTES), TIMESTAMP_CACHE_BYTES);
+
   private final RetentionCache retentionCache = new RetentionCache();
   private final LagForecaster forecaster =
       new LagForecaster(maxEntries(FORECAST_BYTES, LagForecaster.PARTITION_BYTES));

@@ -47,6 +47,8 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   private final WritableLogSource source;
   private final GroupOptions options;
   private final ExpiryRule expiry;
+
+  /** Limits the number of request IDs that are kept to deduplicate retried commits. */
   private final RequestTable.Capacity requestIdCapacity;
 
   /** The size of each partition's sealed (non-active) segments after its last compaction. */

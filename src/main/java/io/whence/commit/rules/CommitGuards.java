@@ -46,6 +46,10 @@ final class CommitGuards {
     return rejection == null ? checkRewind(entry, current) : rejection;
   }
 
+  /**
+   * Fences outdated clients. A client may supply a writer epoch with its commit, after which commits
+   * with a lower epoch, or with none, are rejected.
+   */
   private static @Nullable WhenceException checkWriterEpoch(
       CommitEntry entry, Optional<CommittedOffset> current) {
     if (current.isEmpty() || current.get().writerEpoch().isEmpty() || isReset(entry)) {
@@ -73,8 +77,7 @@ final class CommitGuards {
 
   /**
    * Returns whether the entry belongs to an offset reset. A reset is exempt from the writer epoch
-   * check, which fences outdated clients. The check is unnecessary because a reset identifies the
-   * exact commit that it replaces, and therefore cannot overwrite a newer commit.
+   * check, because it identifies the exact commit that it replaces and therefore cannot overwrite a newer commit.
    */
   private static boolean isReset(CommitEntry entry) {
     return entry.expected() instanceof Expected.Change;

@@ -62,7 +62,8 @@ public final class HistogramHandler {
         PeerReplicas.options(scope, isolation, ScanLimits.DEFAULT)
             .withLocalOnly(request.getLocalOnly());
     // Whence can index a topic on demand when it is queried, and deletes the index when it is idle.
-    // A local-only request counts as a use of an existing index, but never creates a new index.
+    // A local-only request uses only the local replicas, without checking the leaders for newer
+    // records. It keeps an existing index from expiring, but never creates a new one.
     if (request.getLocalOnly()) {
       options = options.withoutIndexRequests();
       scope.source(request.getSource()).recordQuery(request.getTopic(), false);

@@ -54,10 +54,12 @@ public final class TopicHandlers {
     try {
       TopicSummary created =
           summary(source, writer.createTopic(request.getTopic(), count, request.getConfigMap()));
-      // Wait until lookups can see the new topic.
+      // Wait until lookups on every reachable Whence node can see the new topic.
       ChangeBarrier.CREATED.await(created, source, scope);
       return CreateTopicResponse.newBuilder().setTopic(created).build();
     } catch (WhenceException e) {
+      // A "follower" source replicates its logs from Kafka, so lookups may not see an existing
+      // topic yet either.
       if (e.reason() == ErrorReason.TOPIC_EXISTS && source.isFollower()) {
         ChangeBarrier.CREATED.await(
             summary(source, source.topic(request.getTopic())), source, scope);

@@ -106,14 +106,14 @@ class AllGroupsTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"lag --match bus", "lag busy --state=empty"})
-  void lagFilterMatchesNoGroup_exits4(String line) {
+  void lagFilterMatchesNoGroup_exitsWithNothingFoundCode(String line) {
     assertThat(run(line.split(" "))).isEqualTo(4);
     assertThat(out.toString()).contains("no group matches");
     assertThat(server.requests(GetGroupLagRequest.class)).isEmpty();
   }
 
   @Test
-  void lagOfTopicWithoutConsumerGroups_exits4AndNamesTheTopic() {
+  void lagOfTopicWithoutConsumerGroups_exitsWithNothingFoundCodeAndNamesTheTopic() {
     respond(GroupLag.newBuilder().setGroup("busy").setExists(true).build());
 
     assertThat(run("lag --all-groups --topic sale".split(" "))).isEqualTo(4);
@@ -238,7 +238,7 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void lagOfCompactedPartition_warnsHowLongAgoCompactionWasLastChecked() {
+  void lagOfCompactedPartition_printsWarningWithTimeSinceLastCompactionCheck() {
     GroupLag.Builder busy = lag("busy", 900, 10).toBuilder();
     busy.getPartitionsBuilder(0).setCompactionCheckAgeMs(5_000);
     respond(busy.build(), lag("stuck", 5, 60_000));

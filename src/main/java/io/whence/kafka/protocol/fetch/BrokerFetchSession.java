@@ -51,10 +51,18 @@ final class BrokerFetchSession {
   private Node node;
   private long rackSuspendedUntilMs;
   private @Nullable InFlightFetch inFlight;
+
+  /** The number of responses that the worker thread has not finished processing. */
   private int pendingDeliveries;
+
   private int firstPartitionIndex;
+
+  /** The end of the backoff after a failure. No Fetch is sent before this time. */
   private long notBeforeMs;
+
+  /** The end of the delay after a small response. Only expedited Fetches are sent before it. */
   private long pausedUntilMs;
+
   private boolean expediteRequested;
   private int failures;
   private int loginFailures;
@@ -204,7 +212,8 @@ final class BrokerFetchSession {
 
   private void send(long nowMs) {
     Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
-    // Rotate the order. Without a session, the first partition could otherwise fill every response.
+    // Rotate the partitions, so that the same partition cannot fill every response if the broker
+    // has not created a session.
     firstPartitionIndex = (firstPartitionIndex + 1) % partitions.size();
     for (int i = 0; i < partitions.size(); i++) {
       PartitionFetchState state = partitions.get((firstPartitionIndex + i) % partitions.size());

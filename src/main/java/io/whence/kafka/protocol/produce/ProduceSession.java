@@ -174,6 +174,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
                   selected);
             }
           }
+          // Each partition in the response was removed from the map, so the rest have no result.
           selected
               .values()
               .forEach(queue -> queue.responseLost(noResponse(node, queue), router.nowMs()));

@@ -105,7 +105,7 @@ final class ReplicaState {
     return leaderEpoch >= epoch && endOffset >= leaderEnd;
   }
 
-  /** Counts the truncations and resets of the log, including one that is about to happen. */
+  /** Returns the number of log truncations and resets. Each one is counted before it happens. */
   int truncations() {
     return truncations;
   }
@@ -143,8 +143,8 @@ final class ReplicaState {
    * Records that the replica had all of the leader's records at the given {@link System#nanoTime}.
    * Only the fetcher calls this method.
    *
-   * @return whether the replica was not caught up or too stale before this call, so that readers
-   *     may have rejected it
+   * @return true if readers may have rejected the replica before this call, because it was too stale
+   *     or had not caught up
    */
   boolean markCaughtUp(long nanos) {
     if (caughtUp) {
