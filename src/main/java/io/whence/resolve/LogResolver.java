@@ -108,7 +108,7 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Finds future, missing and out-of-order timestamps among the local records at READ_UNCOMMITTED.
+   * Finds future, missing and out-of-order timestamps in the locally stored part of the log, at READ_UNCOMMITTED.
    * Only the parts of the log that contain such timestamps are read. A timestamp counts as a future
    * timestamp if it is after {@code nowMs}.
    */
@@ -123,7 +123,7 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Counts the local records per bucket. If older offsets are not indexed, the lookup still
+   * Counts the locally stored records in each time bucket. If older offsets are not indexed, the lookup still
    * succeeds, and the buckets that may contain unindexed records are marked as incomplete.
    */
   public Histogram histogram(

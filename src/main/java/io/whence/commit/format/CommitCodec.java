@@ -46,10 +46,10 @@ public final class CommitCodec {
     if (outcome < 0 || outcome >= OUTCOMES.length) {
       throw in.malformed("an outcome", Byte.toString(outcome));
     }
-    long before = in.readLong();
-    long after = in.readLong();
+    long previousOffset = in.readLong();
+    long currentOffset = in.readLong();
     boolean failed = OUTCOMES[outcome] == CommitOutcome.FAILED;
-    return new CommitResult(OUTCOMES[outcome], before, after, failed ? readFailure(in) : null);
+    return new CommitResult(OUTCOMES[outcome], previousOffset, currentOffset, failed ? readFailure(in) : null);
   }
 
   private static ErrorReason reason(BytesReader in) {
@@ -158,6 +158,7 @@ public final class CommitCodec {
         in.readBoolean());
   }
 
+  /** Writes a commit's compare-and-set condition, starting with a byte for its type. */
   private static void writeExpected(Expected expected, BytesWriter out) {
     if (expected instanceof Expected.Offset offset) {
       out.writeByte(1).writeLong(offset.offset());

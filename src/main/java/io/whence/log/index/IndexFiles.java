@@ -20,8 +20,7 @@ import java.util.OptionalLong;
  * recorded for the segment. Thread-safe.
  *
  * <p>There are two files. The <i>block index</i> locates runs of batches in the .log file. The
- * <i>timeline</i> is the segment's exact timestamp-to-offset index. A timeline is <i>complete</i>
- * if it describes every record, and not only the records that timestamp lookups can return.
+ * <i>timeline</i> is the segment's exact timestamp-to-offset index. A <i>complete</i> timeline lists every record. A smaller, <i>lookup-only</i> timeline may omit records that can never be the result of a timestamp lookup.
  */
 public final class IndexFiles {
   /**
@@ -100,7 +99,7 @@ public final class IndexFiles {
     return new IndexFiles(log, index, blocks, file, memory);
   }
 
-  /** Records that the timeline file exists, and the memory sizes of its timeline. */
+  /** Marks the timeline file as present, and sets the in-memory sizes of the stored timeline and of its lookup-only form. */
   public IndexFiles withTimeline(long memoryBytes, long lookupBytes) {
     timelineMemoryBytes = memoryBytes;
     lookupMemoryBytes = lookupBytes;

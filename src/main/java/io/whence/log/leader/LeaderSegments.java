@@ -138,7 +138,7 @@ final class LeaderSegments extends LogSegments {
   /**
    * Trims the active segment's timeline to the log start offset.
    *
-   * @param snapshotLogStartOffset the log start offset at the time when the records were reread
+   * @param snapshotLogStartOffset the log start offset when the records were reread
    * @param exactFromOffset the offset from which the existing timeline can be reused
    * @param rereadRecords the records between the log start offset and {@code exactFromOffset}
    * @return false if the log start offset or the timeline changed concurrently, in which case
@@ -173,6 +173,7 @@ final class LeaderSegments extends LogSegments {
     boolean isUnchanged =
         firstSegment != active()
             && logStartOffset == snapshotLogStartOffset
+            // A slot holds the timeline. It differs if the segment or its timeline was replaced.
             && firstSegment.view().slot() == snapshotView.slot()
             // If the timeline is absent, it has been evicted from memory in the meantime.
             && snapshotView.timeline().isPresent();

@@ -28,8 +28,7 @@ record GroupCommitResult(
   }
 
   /**
-   * Creates a result in which every commit entry has failed and reports the offset that is still
-   * committed.
+   * Creates a result in which every entry has failed. Each entry's result reports the partition's unchanged committed offset.
    */
   static GroupCommitResult rejected(
       List<CommitEntry> entries, Optional<Group> current, WhenceException rejection) {

@@ -48,10 +48,10 @@ public final class WindowHandler {
     if (request.hasMaxStalenessMs()) {
       long limitMs = QueryChecks.requireValidMaxStaleness(request.getMaxStalenessMs());
       check = new MetadataCheck(limitMs, true);
-      // The staleness limit (the maximum time since the last check with Kafka) applies to the local
-      // replica only if local_only is set. Otherwise the replica cannot be stale: either the lookup
-      // waits for it to reach the leader's log end, or the source is a read-only set of log files
-      // that has no leader.
+      // Staleness is the time since the last check with Kafka. The limit always applies to the topic
+      // metadata, but it applies to the local replica only if local_only is set. Without local_only,
+      // the lookup waits for the replica to reach the leader's log end, so it cannot be stale. A
+      // source that consists of read-only log files has no leader and is never stale.
       options = request.getLocalOnly() ? options.withMaxStalenessMs(limitMs) : options;
     }
     List<String> topicsNeedingPartitionCount =

@@ -37,7 +37,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the admin requests that compaction checks and download estimates need. Each request has a
+ * Sends the admin requests that are used to detect compaction and to estimate the download size for indexing a topic. Each request has a
  * timeout, and a result omits the topics or partitions that failed. Thread-safe.
  */
 final class PartitionAdminQueries {
@@ -61,7 +61,7 @@ final class PartitionAdminQueries {
     if (topics.isEmpty()) {
       return new Policies(Map.of(), Map.of());
     }
-    Map<String, Boolean> compacts = new HashMap<>();
+    Map<String, Boolean> compactedByTopic = new HashMap<>();
     Map<String, String> failures = new HashMap<>();
     List<ConfigResource> resources =
         topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic)).toList();
@@ -73,14 +73,14 @@ final class PartitionAdminQueries {
     for (Map.Entry<ConfigResource, KafkaFuture<Config>> response : responses.entrySet()) {
       String topic = response.getKey().name();
       try {
-        compacts.put(topic, isCompacted(get(response.getValue())));
+        compactedByTopic.put(topic, isCompacted(get(response.getValue())));
       } catch (ExecutionException | TimeoutException e) {
         if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
           failures.put(topic, KafkaFailureText.of(e));
         }
       }
     }
-    return new Policies(compacts, failures);
+    return new Policies(compactedByTopic, failures);
   }
 
   private static boolean isCompacted(Config config) {

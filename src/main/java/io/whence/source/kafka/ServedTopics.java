@@ -10,8 +10,7 @@ import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Looks up the topics that a Kafka source serves, and provides the error for a topic that it does
- * not serve. Thread-safe.
+ * Looks up the topics of a Kafka source by name. If the source does not serve a topic, {@link #require} throws an error that explains why. Thread-safe.
  */
 record ServedTopics(
     KafkaTopicCache topics,
@@ -29,9 +28,9 @@ record ServedTopics(
   public FollowedTopic require(String name) {
     FollowedTopic topic = topics.find(name).orElseThrow(() -> unknownTopicError(name));
     checks.onTopicQueried(topic);
-    WhenceException invalidation = topic.invalidation();
-    if (invalidation != null) {
-      throw invalidation;
+    WhenceException deletedOrRecreatedError = topic.invalidation();
+    if (deletedOrRecreatedError != null) {
+      throw deletedOrRecreatedError;
     }
     return topic;
   }

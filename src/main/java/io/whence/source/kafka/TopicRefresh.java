@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists the cluster's topics periodically and updates the topic cache, which opens the local
  * replicas of new topics. Each distinct failure is reported once, and the failed operation is
- * retried in the next refresh. To follow a topic means to replicate it. Thread-safe.
+ * retried in the next refresh. Error messages call a replicated topic "followed". Thread-safe.
  */
 final class TopicRefresh implements AutoCloseable {
 
@@ -96,7 +96,7 @@ final class TopicRefresh implements AutoCloseable {
 
   /**
    * Returns whether the topics are listed only once, which is the case for a CLI command that runs
-   * without a server. Error messages must then not mention server settings.
+   * without a server. In that case, error messages must not mention server settings.
    */
   private boolean listsOnce() {
     return options.timing().refresh().isZero();
@@ -118,8 +118,8 @@ final class TopicRefresh implements AutoCloseable {
       Map<String, KafkaMetadataClient.Topic> listing = lister.list();
       reachable = true;
       if (!hasMetadata) {
-        problem =
-            null; // Any earlier problem was a failure to list the topics, which has now succeeded.
+        // Any earlier problem was a failure to list the topics, and listing has now succeeded.
+        problem = null;
         hasMetadata = true;
       }
       boolean storesReplicas = !(options.start() instanceof StartPoint.Never);

@@ -188,7 +188,7 @@ class ConfigTest {
     "-1h, false",
     "7 days, false",
   })
-  void kafkaSourceStartSetting_acceptsKeywordSuchAsEarliestOrDuration(
+  void kafkaSourceStartSetting_acceptsDurationOrKeyword(
       String start, boolean isValid) {
     List<String> problems =
         ConfigChecks.problems(
@@ -297,7 +297,7 @@ class ConfigTest {
   }
 
   @Test
-  void defaultPermitKeepAliveTime_isHalfOfGrpcClientsMinimumPingInterval() {
+  void defaultPermitKeepAliveTime_isHalfTheMinimumPingIntervalOfGrpcClients() {
     // gRPC clients ping at most every 10 s, and jitter must not get them disconnected.
     assertThat(config(Map.of()).grpc().permitKeepAliveTime()).isEqualTo(Duration.ofSeconds(5));
   }

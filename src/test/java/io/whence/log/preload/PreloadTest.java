@@ -331,7 +331,7 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void startup_overThousandSegments_readsOnlyBatchHeadersAndActiveSegment()
+  void startup_moreThan1000Segments_readsOnlyBatchHeadersAndActiveSegment()
       throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 1010, 1000);
 

@@ -72,7 +72,7 @@ class MembershipReportsTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNKNOWN")
-  void anyGroupState_isReported_andOnlyStableGroupsListUnsubscribedTopics(
+  void eachGroupState_isReportedAndUnsubscribedTopicsAreListedOnlyIfStable(
       org.apache.kafka.common.GroupState kafka) {
     Membership membership =
         new Membership(GroupKind.CLASSIC, State.valueOf(kafka.name()), List.of(MEMBER));

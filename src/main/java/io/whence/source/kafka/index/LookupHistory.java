@@ -9,10 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the lookups that the brokers served, by topic. A topic is indexed once its count within
- * {@link #PERIOD} reaches the threshold. Each lookup also <i>primes</i> its topic, which means that
- * the earliest queried time is recorded. If a {@code local_only} lookup (one that must not query
- * the brokers) arrives later, the topic is indexed from that time. Thread-safe.
+ * Tracks, for each topic, the lookups that had to be sent to the brokers. A topic is indexed once the number of such lookups within {@link #PERIOD} reaches the threshold.
+ *
+ * <p>The earliest time that these lookups queried is also recorded, and a topic with such a time is called <i>primed</i>. If a {@code local_only} lookup (one that must not query the brokers) arrives later, the topic is indexed from that time. Thread-safe.
  */
 final class LookupHistory {
   static final Duration PERIOD = Duration.ofHours(1);
