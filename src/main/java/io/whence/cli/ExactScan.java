@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
  * Implements {@code --exact}. The server limits the bytes that one request may scan (the scan
  * budget). When it reaches the limit, it returns a partial ("bounded") result with a resume token.
  * This class resends the lookup with the resume tokens until every result is complete. Immutable.
+ *
+ * <p>The follow-up requests set {@code allow_unusual_time}, which disables the server's check for
+ * timestamps in the wrong unit, because the server has already accepted their times.
  */
 record ExactScan(Client client, OutputOptions output) {
   private static final int MAX_STALLED_REQUESTS = 5;

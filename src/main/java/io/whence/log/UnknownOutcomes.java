@@ -25,28 +25,28 @@ final class UnknownOutcomes {
 
   private final List<Damage> unknownRanges = new ArrayList<>();
 
-  UnknownOutcomes(List<Damage> damages) {
-    this.damages = damages;
+  UnknownOutcomes(List<Damage> corruptRanges) {
+    this.damages = corruptRanges;
   }
 
   /**
-   * Processes the corrupt ranges that start at or before an event. If the event is the marker of a
-   * transaction that was open at a corrupt range, records that the outcome of the transaction's
-   * records before that range is unknown.
+   * Processes the corrupt ranges that start at or before an event. If the event is a commit or abort
+   * marker, and its producer had an open transaction where a corrupt range started, then the
+   * transaction's offsets before that range are added to {@link #unknownRanges()}.
    *
-   * @param open the first offset of each producer's transaction that is open before the event
+   * @param openTransactions the first offset of each producer's transaction that is open before the event
    */
-  void advanceTo(TransactionEvent event, Map<Long, Long> open) {
+  void advanceTo(TransactionEvent event, Map<Long, Long> openTransactions) {
     while (nextDamageIndex < damages.size()
         && damages.get(nextDamageIndex).range().startOffset() <= event.offset()) {
       Damage damage = damages.get(nextDamageIndex);
-      open.keySet().forEach(producerId -> spannedDamage.put(producerId, damage));
+      openTransactions.keySet().forEach(producerId -> spannedDamage.put(producerId, damage));
       nextDamageIndex++;
     }
     boolean isMarker =
         event.kind() == TransactionEvent.Kind.COMMIT || event.kind() == TransactionEvent.Kind.ABORT;
     Damage damage = isMarker ? spannedDamage.remove(event.producerId()) : null;
-    Long startOffset = open.get(event.producerId());
+    Long startOffset = openTransactions.get(event.producerId());
     if (damage != null && startOffset != null) {
       long end = Math.max(startOffset, damage.range().startOffset());
       unknownRanges.add(damage.withRange(new OffsetRange(startOffset, end)));

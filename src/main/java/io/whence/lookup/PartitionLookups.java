@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *       during the confirmation, and its result remains valid unless the replica changes in the
  *       meantime.
  *   <li><b>Try peers.</b> In a Whence cluster, a partition whose local replica is missing,
- *       unhealthy or still warming up skips step 3. It is searched on another node, which confirms
- *       its own log end.
+ *       unhealthy or still catching up skips step 3. It is searched on another node, which performs
+ *       step 2 for its own replica.
  *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the
  *       request's scan budget (its limit on data read from the brokers).
  *   <li><b>Request indexes.</b> A source that indexes topics on demand counts the lookups that
@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * again from the start. No thread blocks while a response is pending.
  *
  * <p>The ResolveTimestamp RPC is a special case, because it must not allocate objects for each
- * partition. Its handler performs step 3 directly on {@link #reads}, between {@link
- * #startConfirmation} and {@link #applyConfirmation}. For step 4, it sends its own column-oriented
+ * partition. Its handler performs step 3 itself, on the snapshots that {@link #reads} provides,
+ * between {@link #startConfirmation} and {@link #applyConfirmation}. For step 4, it sends its own column-oriented
  * requests to the peers. It passes only the lookups that are still unresolved to {@link #run}.
  *
  * <p>Not thread-safe.
@@ -64,8 +64,9 @@ public final class PartitionLookups {
   }
 
   /**
-   * Checks the metadata of some topics and then begins a request. If a required check fails, a
-   * query for all partitions of that topic fails with its error.
+   * Checks the metadata of the given topics and then begins a request. If the check is required
+   * and fails for a topic, any query that selects all partitions of that topic fails with the same
+   * error.
    */
   public static Uni<PartitionLookups> open(
       LogSource source, LookupOptions options, MetadataCheck check, Collection<String> topics) {
@@ -166,8 +167,8 @@ public final class PartitionLookups {
   }
 
   /**
-   * Starts confirming the log ends of the partitions that were {@linkplain TopicReads#defer
-   * deferred} until a confirmation, unless the confirmation has already started. Does not block.
+   * Starts step 2 (confirming the log end with the leader), unless it has already started. It covers
+   * the deferred partitions, which are those passed to {@link TopicReads#defer}. Does not block.
    * Call {@link #applyConfirmation} once the returned future has completed.
    */
   public CompletableFuture<?> startConfirmation(BrokerWait wait) {

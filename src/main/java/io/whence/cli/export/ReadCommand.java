@@ -233,7 +233,7 @@ public final class ReadCommand implements Callable<Integer> {
     return cells.toArray();
   }
 
-  private Cell contents(ByteString bytes, ByteFormat encoding, DecodedData decoded, int columns) {
+  private Cell contents(ByteString bytes, ByteFormat encoding, DecodedData decoded, int maxWidth) {
     String text = decoded.getJson();
     if (text.isEmpty()) {
       text =
@@ -241,6 +241,6 @@ public final class ReadCommand implements Callable<Integer> {
               ? TopicSummaryText.count(bytes.size(), "byte") + " (binary)"
               : encoding.format(bytes);
     }
-    return new Cell(DisplayText.truncate(DisplayText.printable(text), columns), TextStyle.PLAIN);
+    return new Cell(DisplayText.truncate(DisplayText.printable(text), maxWidth), TextStyle.PLAIN);
   }
 }

@@ -92,19 +92,19 @@ public final class CommitCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       CommitOffsetRequest request = request(client, parsedTargets);
       CommitOffsetResponse response = send(client, request);
-      Tally tally = new Tally();
-      CommitTable.collectFailures(response, tally);
+      Tally failures = new Tally();
+      CommitTable.collectFailures(response, failures);
       if (output.json()) {
         output.printJson(response);
       } else {
         new CommitTable(output).print(response, request.getGroup(), dryRun);
-        tally.printFailures(output);
+        failures.printFailures(output);
       }
       GroupWarnings.print(request.getGroup(), response.getWarningsList(), output);
       if (!dryRun) {
         unusedOptions.checkWriter(client, server.source());
       }
-      return tally.exitCodeAllowingEmpty();
+      return failures.exitCodeAllowingEmpty();
     }
   }
 

@@ -59,10 +59,10 @@ final class RequestIdCache {
    *
    * @param cancellation this call's cancellation; an attempt that several calls wait for is
    *     cancelled only when all of them are cancelled
-   * @param work runs the request, or its retriable entries
+   * @param runner runs the request, or its retriable entries
    * @throws WhenceException {@code REQUEST_ID_REUSED} or {@code OVERLOADED}
    */
-  CommitReply commit(CommitRequest request, Cancellation cancellation, CommitRunner work) {
+  CommitReply commit(CommitRequest request, Cancellation cancellation, CommitRunner runner) {
     Key key = new Key(request.group(), request.requestId());
     long fingerprint = CommitRules.fingerprint(request);
     CachedRequest cached;
@@ -84,7 +84,7 @@ final class RequestIdCache {
       results = cached.results;
     }
     if (startsAttempt) {
-      cached.begin(request, work);
+      cached.begin(request, runner);
     }
     return CommitReply.deferred(results.copy(), isRetry);
   }
@@ -153,10 +153,10 @@ final class RequestIdCache {
     }
 
     /** Starts an attempt for the entries that have no final result. */
-    void begin(CommitRequest request, CommitRunner work) {
+    void begin(CommitRequest request, CommitRunner runner) {
       try {
         CompletableFuture<Boolean> unused =
-            work.begin(unfinishedEntries(request), this).handle(this::complete);
+            runner.begin(unfinishedEntries(request), this).handle(this::complete);
       } catch (RuntimeException | Error e) {
         complete(null, e);
         throw e;
@@ -217,9 +217,9 @@ final class RequestIdCache {
           : List.of();
     }
 
-    private List<CommitResult> replacingRetriable(Supplier<CommitResult> next) {
+    private List<CommitResult> replacingRetriable(Supplier<CommitResult> replacement) {
       return lastResults.stream()
-          .map(previous -> previous.isRetriable() ? next.get() : previous)
+          .map(previous -> previous.isRetriable() ? replacement.get() : previous)
           .toList();
     }
   }

@@ -213,7 +213,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       }
       groups.addAll(contents.groups().values());
     }
-    // Load the coverage now, so that warnings() can report whether any partitions are missing.
+    // Determine now which partitions may be missing, so that warnings() can report the result.
     loadCoverage();
     return groups;
   }
@@ -221,8 +221,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
   @Override
   public OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
     // The expiry time is known only if the commit record contains it. Other offsets expire
-    // according to the broker's
-    // retention setting, which is not stored in the log directories.
+    // according to the broker's retention setting, which is not stored in the log directories.
     return offset.explicitExpiryMs();
   }
 

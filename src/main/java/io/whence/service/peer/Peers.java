@@ -127,6 +127,11 @@ public final class Peers implements AutoCloseable {
         remotePeers(source, cluster.get().members()));
   }
 
+  /**
+   * Notifies the peers of the topics that were recently queried on this node. In the request, {@code
+   * delayed} marks it as a report of earlier queries, and {@code prime_only} means that the brokers
+   * served the query, so the peer only records it and does not start the index yet.
+   */
   private void sendNotices(OnDemandIndex index, List<Peer> peers) {
     for (OnDemandIndex.Notice notice : index.drainNotices()) {
       send(

@@ -50,6 +50,8 @@ final class ReadYourWrites {
                             wait)
                         .withoutIndexRequests();
                 PartitionLookups lookups = PartitionLookups.onCachedMetadata(source, options);
+                // The search itself does nothing. Its freshness rule makes the lookup wait for the
+                // replicas to catch up.
                 return lookups.run(
                     lookups.topic(topic).select(partitions),
                     FreshnessRule.always(),

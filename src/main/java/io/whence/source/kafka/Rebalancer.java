@@ -60,7 +60,10 @@ final class Rebalancer {
   /** When to next delete unassigned replicas and store the roster; null if neither is needed. */
   private @Nullable Deadline nextCleanup;
 
-  /** The components of the source that are involved in applying a placement. */
+  /**
+   * The components of the source that are involved in applying a placement. {@link IndexDemand}
+   * tracks which topics should be indexed, and from which time.
+   */
   record SourceComponents(
       KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
 
@@ -125,7 +128,8 @@ final class Rebalancer {
 
   /**
    * Returns the source's health. Once the source has served requests, replicas that are still
-   * catching up no longer affect its health.
+   * catching up no longer affect its health. They affect it before then only if the source is eager, which
+   * means that it indexes all topics from startup.
    */
   SourceHealth health(FollowingHealth health) {
     TopicRefresh refresh = sourceComponents.refresh();
@@ -210,10 +214,10 @@ final class Rebalancer {
    */
   @SuppressWarnings("ReferenceEquality")
   private void mergeOnDemandIndexes() {
-    Map<TopicId, Long> demand = cluster.demand();
-    if (demand != mergedOnDemandIndexes) {
-      sourceComponents.demand().merge(sourceComponents.topics().all().values(), demand);
-      mergedOnDemandIndexes = demand;
+    Map<TopicId, Long> indexStartTimes = cluster.demand();
+    if (indexStartTimes != mergedOnDemandIndexes) {
+      sourceComponents.demand().merge(sourceComponents.topics().all().values(), indexStartTimes);
+      mergedOnDemandIndexes = indexStartTimes;
     }
   }
 

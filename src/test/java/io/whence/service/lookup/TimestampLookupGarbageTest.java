@@ -81,7 +81,7 @@ class TimestampLookupGarbageTest {
         lookUp(request);
       }
       long bytesPerCall = (threads.getCurrentThreadAllocatedBytes() - before) / MEASURED;
-      System.out.println("TimestampLookupGarbageTest bytes per call: " + bytesPerCall);
+      System.out.println("Bytes allocated per timestamp lookup call: " + bytesPerCall);
       assertThat(bytesPerCall).isLessThan(MAX_BYTES_PER_CALL);
       assertThat(fromMemory).isEqualTo(PARTITIONS * (WARM_UP + MEASURED));
     }

@@ -93,8 +93,8 @@ public final class ReplicaFetcher implements AutoCloseable {
   }
 
   /**
-   * Reads a feed's position again after the feed changed it. Responses for the old position are
-   * discarded.
+   * Notifies the fetcher that a feed has changed its fetch position. The fetcher calls {@link
+   * PartitionFeed#position} again and discards any responses for the old position.
    */
   public void reposition(PartitionFeed feed) {
     FeedHandle handle = feeds.get(feed.partition());

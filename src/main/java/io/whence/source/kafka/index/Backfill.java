@@ -28,7 +28,10 @@ final class Backfill implements PartitionFeed {
   private final FollowedPartition replica;
   private final BackfillLog log;
   private final Bandwidth bandwidth;
+
+  /** Counts the downloaded bytes toward the topic's {@code max-backfill} limit. */
   private final IndexDemand demand;
+
   private final Runnable onFinished;
   private final int initialTruncationCount;
   private final long downloadStartNanos;
@@ -49,9 +52,9 @@ final class Backfill implements PartitionFeed {
       FollowedPartition replica,
       BackfillLog log,
       Bandwidth bandwidth,
-      IndexDemand demand,
+      IndexDemand indexDemand,
       Runnable onFinished) {
-    this.demand = demand;
+    this.demand = indexDemand;
     this.replica = replica;
     this.log = log;
     this.bandwidth = bandwidth;
@@ -143,6 +146,7 @@ final class Backfill implements PartitionFeed {
     } catch (WhenceException e) {
       throw recordProblem(e);
     }
+    // Clear any earlier problem, and check whether the download is finished.
     unchanged(bounds);
   }
 
