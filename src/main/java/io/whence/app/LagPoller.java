@@ -24,7 +24,10 @@ final class LagPoller implements AutoCloseable {
   private static final int STOP_TIMEOUT_SECONDS = 5;
 
   private final String source;
+
+  /** Computes the lag of the groups for each poll. */
   private final LagSurvey survey;
+
   private final LagGauges gauges;
   private final ScheduledExecutorService scheduler;
   private volatile boolean closing;

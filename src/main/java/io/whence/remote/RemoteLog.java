@@ -155,8 +155,8 @@ public final class RemoteLog {
   }
 
   /**
-   * Registers a counting scan that the lookup will probably request later, so that the scan can
-   * reuse the batches that are fetched for probes.
+   * Registers a scan that counts records, before the lookup requests it. The lookup will probably
+   * need the count later, and registering early lets the scan reuse the batches that are fetched for probes.
    */
   void registerPassiveCountScan(long from, long to, TimeFilter filter) {
     Scan.Spec spec = spec(Scan.Purpose.COUNT, from, to, filter, Scan.Horizon.NONE);
@@ -261,7 +261,8 @@ public final class RemoteLog {
   }
 
   /**
-   * Copies the timestamps of the records around an offset, if the last fetch included that offset.
+   * Returns a copy of the timestamps of the records around an offset, or empty if the last fetch
+   * did not include that offset.
    */
   Optional<TimestampBlock> copyFetchedTimestamps(long offset) {
     return chunk == null || !chunk.covers(offset)
@@ -302,8 +303,8 @@ public final class RemoteLog {
   }
 
   /**
-   * Passes fetched records to every scan that can use them. Returns false if the response had no
-   * records for any partition.
+   * Passes fetched records to every scan that can use them. Returns false if the whole Fetch response
+   * was empty, for this partition and for all others.
    */
   boolean processFetchResponse(Scan scan, FetchedBatches fetched) {
     requireUnchangedLogStart(fetched);

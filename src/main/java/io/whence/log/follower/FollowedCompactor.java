@@ -21,7 +21,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
 /**
- * Removes from a replica the records that the leader's log cleaner has removed. It queries the
+ * Compacts a replica by removing the records that no longer exist on the leader. It queries the
  * leader and writes files outside the log's lock. Thread-safe, but only one compaction pass may run
  * at a time.
  *
@@ -98,12 +98,12 @@ final class FollowedCompactor {
         sealed = pass.contents().sealAll();
         log = publisher.get();
       }
-      RecordRetentionFilter keeper = (batch, record) -> shouldKeep(log, leader, record);
+      RecordRetentionFilter retentionFilter = (batch, record) -> shouldKeep(log, leader, record);
       return OptionalLong.of(
           SegmentCleaner.compact(
               sealed,
               context.config(),
-              keeper,
+              retentionFilter,
               cancellation,
               segment -> isInLog(pass, List.of(segment)),
               group -> rewrite(pass, group)));
@@ -158,9 +158,9 @@ final class FollowedCompactor {
   private CompactionGroup withoutDeletedSegments(Pass pass, CompactionGroup group) {
     CompactionGroup remainingGroup = new CompactionGroup(context.config());
     synchronized (lock) {
-      for (SegmentCleaningPlan survey : group.surveys()) {
-        if (pass.contents().segments().contains(List.of(survey.segment()))) {
-          remainingGroup.tryAdd(survey);
+      for (SegmentCleaningPlan plan : group.surveys()) {
+        if (pass.contents().segments().contains(List.of(plan.segment()))) {
+          remainingGroup.tryAdd(plan);
         }
       }
     }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The segments and transaction state of an open {@link FollowedLog}, the local replica of a Kafka
  * partition. State that cannot be derived from the segments is stored in the <i>state file</i>; see
- * {@link FollowedState}. A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * {@link FollowedState}. A <i>timeline</i> is a segment's exact timestamp-to-offset index. A {@link
+ * CommittedFile} stores the timeline that READ_COMMITTED lookups use.
  *
  * <p>Replication can start in the middle of a transaction. READ_COMMITTED readers therefore see no
  * replicated records until the leader reports that every transaction that began before the first
@@ -46,7 +47,10 @@ final class FollowedContents {
   /** The first offset that was ever fetched. A transaction may have begun before it. */
   private final long firstFetchedOffset;
 
+  /** Whether all transactions that began before the first fetched offset have completed. */
   private boolean earlierTransactionsComplete;
+
+  /** The offset ranges of transactions that are not known to have committed or aborted. */
   private final List<Damage> unknownOutcomes;
 
   /** Whether the state file is outdated. */
@@ -146,7 +150,8 @@ final class FollowedContents {
     }
     try {
       if (appender.append(batches, leaderOffsets.highWatermark())) {
-        // A batch was corrupt. Unless that is stored, recovery would mistake its offsets for a gap.
+        // A batch was corrupt. Store its offset range in the state file, because recovery would
+        // otherwise mistake the missing offsets for an ordinary offset gap.
         mustWriteState = true;
         writeState();
       }
@@ -221,9 +226,9 @@ final class FollowedContents {
   }
 
   /**
-   * Returns the first unstable offset (the last stable offset) for the period in which transactions
-   * that began before the replica's first offset may still be open. No replicated record is stable
-   * during that period. The older, unreplicated offsets are stable up to the leader's last stable
+   * Returns the last stable offset to use while transactions that began before the replica's first
+   * offset may still be open. No replicated record is stable during that time. The
+   * older, unreplicated offsets are stable up to the leader's last stable
    * offset.
    */
   private long firstUnstableOffset(@Nullable UnreplicatedPrefix unreplicated) {

@@ -48,6 +48,7 @@ final class LogTruncator {
       if (segment.nextOffset() <= endOffset && segment.baseOffset() < endOffset) {
         return;
       }
+      // The segment's READ_COMMITTED timestamp index is invalid after the truncation.
       CommittedFile.delete(context.directory(), segment.baseOffset());
       int position = segment.baseOffset() < endOffset ? positionOf(segment, endOffset) : 0;
       if (position > 0) {
@@ -96,7 +97,10 @@ final class LogTruncator {
     return epoch;
   }
 
-  /** Reads batch headers from a segment file into a reused buffer. */
+  /**
+   * Reads batch headers from a segment file into a reused buffer. {@link BatchFormat#RECORDS}, the
+   * position of the first record in a batch, is also the size of the header.
+   */
   private record BatchHeaderReader(SegmentFile file, ByteBuffer header, RecordBatch batch) {
     BatchHeaderReader(SegmentFile file) {
       this(file, ByteBuffer.allocate(BatchFormat.RECORDS), new RecordBatch());

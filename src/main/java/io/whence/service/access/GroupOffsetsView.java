@@ -64,7 +64,8 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * No permission check is needed, because only other Whence nodes call this method, and the
+   * Handles a request that another Whence node forwarded. No permission check is needed, because
+   * only other Whence nodes call this method, and the
    * sending node has already authorized and audited the commit.
    */
   @Override
@@ -169,8 +170,8 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   /**
-   * Commits the entries that the caller is permitted to commit. Permissions are checked before
-   * retries are detected by their request ID, so a retried commit is authorized again.
+   * Commits the entries that the caller is permitted to commit. The permission check runs before
+   * deduplication by request ID, so a retried commit is authorized again.
    */
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {

@@ -67,6 +67,7 @@ public final class LagHandler {
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     LogSource source = scope.source(request.getSource());
+    // A lag request must not create or extend an on-demand index.
     LookupOptions options =
         PeerReplicas.options(scope, isolation, ScanProtos.exactLimits(request.getScan()))
             .withoutIndexRequests();
@@ -373,6 +374,7 @@ public final class LagHandler {
       return committed.filter(offset -> offset.isStaleFor(currentTopicId)).isPresent();
     }
 
+    /** Reports the call's metrics. Lag results have no lookup position, so that label is "none". */
     void reportMetrics() {
       scope.listener().onPartitions(scope.rpc(), budget.total());
       statusCounts.forEach(

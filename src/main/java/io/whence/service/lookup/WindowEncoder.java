@@ -79,6 +79,7 @@ final class WindowEncoder {
       long compactionCheckAgeMs) {
     int bodyStart = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
     writeAnswerFields(partition, result.value(), stalenessMs, bodyStart);
+    // The bounded field is set only if a scan stopped early and the result may be inexact.
     ScanProtos.bounded(result)
         .ifPresent(bounded -> out.writeMessage(WindowAnswer.BOUNDED_FIELD_NUMBER, bounded));
     writeAgeIfPresent(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionCheckAgeMs);
@@ -101,6 +102,7 @@ final class WindowEncoder {
     position =
         writeVarintFieldUnlessZero(
             buffer, position, WindowAnswer.RECORD_COUNT_FIELD_NUMBER, window.recordCount());
+    // outside_count counts the records in the offset range that are not in the time window.
     position =
         writeVarintFieldUnlessZero(
             buffer, position, WindowAnswer.OUTSIDE_COUNT_FIELD_NUMBER, window.outsideCount());
@@ -117,6 +119,7 @@ final class WindowEncoder {
             WindowAnswer.BOUNDS_FIELD_NUMBER,
             window.bounds().logStartOffset(),
             window.bounds().endOffset());
+    // start_cut means that records below the log start offset may have been in the time window.
     position =
         writeVarintFieldUnlessZero(
             buffer,

@@ -43,6 +43,8 @@ final class PeerWatch {
       WatchTimestampRequest clientRequest,
       Consumer<Event> listener) {
     this.peer = peer;
+    // allow_unusual_time stops the peer from rejecting timestamps that are negative or do not look
+    // like epoch milliseconds.
     WatchTimestampRequest.Builder request =
         WatchTimestampRequest.newBuilder()
             .setIsolationLevel(clientRequest.getIsolationLevel())

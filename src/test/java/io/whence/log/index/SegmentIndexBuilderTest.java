@@ -156,7 +156,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void readIndexFileOfEmptySegment_succeedsOnlyIfSegmentParametersMatch(@TempDir Path directory)
+  void readIndexFileOfEmptySegment_succeedsOnlyIfFingerprintAndIndexIntervalMatch(@TempDir Path directory)
       throws IOException {
     Path path = directory.resolve("1000.blocks");
     SegmentIndex empty = new SegmentIndexBuilder(BASE, 150).build();

@@ -143,6 +143,7 @@ final class FetchAssignment {
     return broker;
   }
 
+  /** Requests an immediate fetch of the partitions whose latest records a client's lookup needs. */
   void requestExpedite() {
     brokers.values().forEach(BrokerFetchSession::requestExpedite);
   }

@@ -15,10 +15,14 @@ import org.apache.kafka.common.Node;
 
 /** Combines pending partition requests into one request per leader. Confined to the I/O thread. */
 final class LeaderSession implements NetworkLoop.Session<List<PartitionRequest>> {
+  /** The maximum time between attempts to send the pending requests. */
   private static final long BUSY_POLL_MS = 20;
 
   private final LeaderRouter router;
+
+  /** Receives the number of record bytes in each response. */
   private final LongConsumer onBytes;
+
   private final Set<LeaderRequest> inFlight = new HashSet<>();
   private final Set<PartitionRequest> pending = new LinkedHashSet<>();
 

@@ -17,8 +17,9 @@ import java.util.Optional;
  * Stores the state of on-demand indexing as {@link CheckpointLines}. An unreadable file is treated
  * as empty, which costs at most a repeated download. Callers must not write concurrently.
  *
- * <p>An index is pinned if an operator started it. A topic is primed if the brokers served a lookup
- * for it and the queried time was recorded as the start time of a future index. The files and their
+ * <p>An index is <i>pinned</i> if an operator started it. When the brokers serve a lookup of
+ * unindexed offsets, the queried time is recorded so that indexing can later start from that time.
+ * A topic that has such a recorded time is <i>primed</i>. The files and their
  * fields are:
  *
  * <pre>
