@@ -9,7 +9,8 @@ import java.util.OptionalLong;
 /**
  * The aborted and open transactions of a log, derived from its batches and markers. The outcome of
  * a transactional batch is determined by the next marker from the same producer. Immutable, except
- * that the shared {@link AbortedSpans} may gain transactions that are aborted later.
+ * that the offset ranges of the aborted transactions ({@link AbortedSpans}) are shared with newer
+ * snapshots, so they may include transactions that are aborted later.
  */
 public final class AbortedTransactions {
   /** The state of a log without transactions. */

@@ -14,7 +14,7 @@ public final class LookupResults<K, T> {
   /** The results of {@link Search#searchInMemory} by key index; null where it returned none. */
   private final List<@Nullable T> inMemoryResults;
 
-  /** Returns the result of the full search, for keys that have no in-memory result. */
+  /** Returns the result of {@link Search#search}, for keys that have no in-memory result. */
   private final Function<K, T> fullSearchResults;
 
   LookupResults(

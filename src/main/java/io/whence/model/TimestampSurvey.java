@@ -1,9 +1,10 @@
 package io.whence.model;
 
 /**
- * The timestamp anomalies among the visible records of a log. Immutable.
+ * The timestamp anomalies in a log. Only the locally stored records that a READ_UNCOMMITTED consumer
+ * would receive are examined. Immutable.
  *
- * @param recordCount the number of visible records
+ * @param recordCount the number of such records
  * @param future records with a timestamp after the current time
  * @param missing records without a timestamp
  * @param outOfOrder records with a timestamp lower than that of an earlier record

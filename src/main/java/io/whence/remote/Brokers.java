@@ -12,19 +12,19 @@ import java.util.concurrent.Semaphore;
  * cancelling a future cancels its request. Thread-safe.
  */
 public interface Brokers {
-  /** The ListOffsets timestamp for the log end. */
+  /** The special ListOffsets timestamp that requests the log end offset. */
   long LATEST = -1;
 
-  /** The ListOffsets timestamp for the log start. */
+  /** The special ListOffsets timestamp that requests the log start offset. */
   long EARLIEST = -2;
 
   /**
-   * The ListOffsets timestamp for the largest timestamp. Brokers that do not support it return no
+   * The special ListOffsets timestamp that requests the record with the largest timestamp. Brokers that do not support it return no
    * offset.
    */
   long MAX_TIMESTAMP = -3;
 
-  // The ListOffsets timestamps for tiered storage offsets.
+  // The special ListOffsets timestamps that request tiered storage offsets.
   long EARLIEST_LOCAL = -4;
   long LATEST_TIERED = -5;
   long EARLIEST_PENDING_UPLOAD = -6;

@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * Searches a partition's log on its leader, through a {@link RemoteLog}. Only records that a
  * consumer would receive are considered. ListOffsets is used only to find where a scan can start,
  * and every returned record is verified by a fetch. A <i>late</i> record has an older timestamp
- * than a record before it. Methods throw {@link ResponsePending} if they need a broker response.
+ * than a record before it. A {@link Bounded} result may be inexact, because a scan can stop early, for
+ * example at its byte budget. Methods throw {@link ResponsePending} if they need a broker response.
  * Not thread-safe.
  */
 public final class RemoteSearch {
-  /** The error metadata key that marks an incomplete scan. */
+  /** The error metadata key that is present if a scan stopped early. */
   private static final String UNSCANNED_OFFSETS_KEY = "unscanned_offsets";
 
   private static final int RANGE_GROWTH_FACTOR = 8;
@@ -88,6 +89,7 @@ public final class RemoteSearch {
     return bounds().endOffset();
   }
 
+  /** Looks up a tiered storage offset, such as the earliest local offset, with ListOffsets. */
   public Resolution resolve(Position.Tiered tieredPosition) {
     long offset = log.listOffset(tieredPosition.sentinel()).offset();
     return new Resolution(
@@ -237,6 +239,7 @@ public final class RemoteSearch {
     Optional<RecordStamp> first = firstAtOrAfter(0, window.fromMs());
     long start = first.map(RecordStamp::offset).orElse(end());
     if (!resumed && start < expectedSplitOffset) {
+      // Count the records as a side effect of the fetches that search for the last match below.
       log.registerPassiveCountScan(start, expectedSplitOffset, filter);
     }
     // If the client accepts an inexact result, split the scan at the first record after the window.

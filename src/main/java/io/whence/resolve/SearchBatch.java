@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the same {@link Position} in several logs together. The searches are interleaved so that
- * the CPU can wait for their cache misses in parallel. This class handles only the common case,
+ * their CPU cache misses overlap. Each search uses a timeline, which is the in-memory time index of a
+ * segment. This class handles only the common case,
  * where the match is found in memory and deleted, corrupt or unindexed records cannot affect the
  * result. {@link MemoryResolver} handles all other cases. Not thread-safe.
  */
@@ -31,7 +32,7 @@ public final class SearchBatch {
             && before.targetTimestampMs() < Long.MAX_VALUE);
   }
 
-  /** Sets the log at an index below {@link #CAPACITY}. An index with a null log is skipped. */
+  /** Sets the log to search at {@code index}, which must be less than {@link #CAPACITY}. Null logs are skipped. */
   public void set(int index, @Nullable LogSnapshot log) {
     logs[index] = log;
   }

@@ -207,7 +207,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void readReturnsNoOffsetsBeforeGroupIsDeleted_isAViolation() {
+  void emptyReadWhileGroupStillHasOffsets_isAViolation() {
     replaceResponse(READ_SEVEN, new RecordedOp.Seen(Map.of()));
     assertThat(violations()).isNotEmpty();
   }
@@ -227,7 +227,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void requestIdReusedErrorWhenNoOtherRequestUsedTheId_isAViolation() {
+  void uniqueRequestIdRejectedAsReused_isAViolation() {
     replaceResponse(REPLAY, new RecordedOp.Rejected(ErrorReason.REQUEST_ID_REUSED));
     assertThat(violations().toString()).contains("no other request used");
   }

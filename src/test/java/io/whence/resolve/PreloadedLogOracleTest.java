@@ -319,7 +319,7 @@ class PreloadedLogOracleTest {
   }
 
   @Test
-  void timeRangeLookup_timeIndexNotLoaded_readsSegmentOnlyIfRangeEndsInsideIt() throws IOException {
+  void segmentIndexEvicted_windowLookupReadsSegmentOnlyIfWindowEndsInsideIt() throws IOException {
     try (TestLogs.Loaded loaded =
         new WrittenLog(directory).write("0:10 1:20 || 2:50 3:30 4:40 || 5:60 6:70").load()) {
       Files.delete(directory.resolve("%020d.log".formatted(0)));

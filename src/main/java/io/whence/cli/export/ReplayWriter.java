@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects replayed records into batches, which sender threads append to the destination while the
- * caller reads further records. Not thread-safe.
+ * caller reads further records. Batches are queued in groups, each with at most one batch per
+ * destination partition. Not thread-safe.
  */
 final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   /**

@@ -9,7 +9,8 @@ import java.util.Optional;
  * commit) against one Kafka cluster.
  *
  * @param source the source name, for messages
- * @param results the store of commit results; present only when Whence runs as a cluster
+ * @param results stores the result of each commit in Kafka, so that any node can recognize a retried request;
+ *     present only when Whence runs as a cluster
  */
 record GuardedCommitContext(
     String source,

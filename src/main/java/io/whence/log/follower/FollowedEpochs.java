@@ -58,9 +58,9 @@ final class FollowedEpochs {
   }
 
   /**
-   * Adds the epochs of records that precede {@code firstOffset}.
+   * Adds the epochs of the older records that precede {@code firstOffset}, this replica's first offset.
    *
-   * @return false if those epochs are newer than this log's, which means that the leader's log has
+   * @return false if an older record has a higher epoch than a record in this replica, which means that the leader's log has
    *     diverged; nothing is changed in that case
    */
   boolean prepend(LeaderEpochs older, long firstOffset) throws IOException {

@@ -176,14 +176,14 @@ final class ReplicaAppender {
       PendingBatches pendingBatches = new PendingBatches(start - pendingStart, pending.size());
       LogSegment active = segments.active();
       boolean isSegmentEmpty = active.isEmpty() && pending.isEmpty();
-      boolean overflowsSegment = stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
-      if (overflowsSegment
+      boolean overflowsRelativeOffset = stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
+      if (overflowsRelativeOffset
           || (!isSegmentEmpty
               && active.wouldExceedSizeLimits(stats, context.config(), pendingBatches))) {
         writePending(buffers, start);
         long end = segments.endOffset();
-        boolean followsGap = stats.lastOffset() - end > Integer.MAX_VALUE;
-        segments.roll(followsGap ? stats.baseOffset() : end);
+        boolean isGapTooLargeForSegment = stats.lastOffset() - end > Integer.MAX_VALUE;
+        segments.roll(isGapTooLargeForSegment ? stats.baseOffset() : end);
       }
     } catch (IOException | RuntimeException e) {
       stripper.truncateTo(start);

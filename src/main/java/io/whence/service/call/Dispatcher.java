@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * deadline, runs the operation on the right thread, and turns every failure into a {@link
  * WhenceException}. Its methods never block.
  *
+ * <p>An {@link Operation.Sliced} runs in short time slices on the event loop, scheduled by a {@link
+ * SliceScheduler}. An {@link Operation.Pooled} runs on a worker thread.
+ *
  * <p>Clients cancel through the {@link RequestContext}. Neither cancellation nor a deadline aborts
  * a write that has started. Thread-safe.
  */

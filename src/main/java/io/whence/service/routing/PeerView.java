@@ -25,8 +25,9 @@ import java.util.function.LongConsumer;
 
 /**
  * A {@link LogView} that forwards each lookup to another Whence node, which searches its own
- * snapshot of the log. Each method queues its search before it reads the log bounds, so that the
- * search result and the bounds arrive in the same response.
+ * snapshot of the log. Reading a search result or the log bounds throws until the other node has
+ * responded (see {@link PeerLog}). Each method therefore requests its search before it reads the
+ * bounds, so that both arrive in the same response.
  *
  * @param requestIndex a callback that requests indexing of the topic from the given timestamp
  *     onwards

@@ -41,7 +41,8 @@ final class TopicActivities {
         }
         topics.put(topic.name(), total);
       } catch (WhenceException e) {
-        // Unless the call was cancelled, a partition is missing or corrupt, so omit the topic.
+        // Fail if the call was cancelled. Otherwise a partition is missing or corrupt, so omit the
+        // topic.
         scope.cancellation().check();
       }
     }

@@ -146,7 +146,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void partitionsExceedMaxStaleness_healthIsNotServingIfAllDoAndStaleIfOnlyOneDoes() {
+  void maxStalenessExceeded_healthIsNotServingIfAllPartitionsLagAndStaleIfOneLags() {
     confirm(0, MAX.toMillis() + 9_000);
     confirm(1, MAX.toMillis() + 5_000);
     assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
