@@ -55,6 +55,8 @@ class ConfiguredSources implements SourceLifecycleFactory {
 
   private SourceLifecycle kafkaLifecycle(String name, KafkaConfig kafka) {
     Path directory = kafka.dir().orElseGet(() -> dataDirectorySibling("-kafka").resolve(name));
+    // Sources for the same Kafka cluster share transactional IDs, so that their offset commits
+    // fence each other.
     return new KafkaLifecycle(
             name,
             kafka,

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  *     {@link Bounded}
  * @param resumed the progress of the scans of earlier requests; null unless the client is resuming
  *     them
- * @param polling whether the request is a background poll of consumer lag, for which even
- *     single-record fetches count against the source's byte budget
+ * @param polling whether the request is a background poll of consumer lag. The small fetches that
+ *     locate a single record are normally exempt from the byte budget, but a poll limits them to
+ *     the source's budget.
  * @param maxLatenessMs how far past the end of a time window to search for out-of-order records;
  *     empty for no limit
  */

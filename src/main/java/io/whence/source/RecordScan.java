@@ -7,7 +7,8 @@ import io.whence.model.WhenceException;
 import java.util.List;
 
 /**
- * Reads all records in a list of offset ranges that are visible at the scan's isolation level. Not
+ * Reads a list of offset ranges, and returns every record that is visible at the scan's isolation
+ * level. Not
  * thread-safe.
  */
 public interface RecordScan extends AutoCloseable {

@@ -43,7 +43,7 @@ class FollowedReadersTest {
   void lookupsDuringReplicationAndCompaction_returnSameResultsFromMemoryAndFiles()
       throws Exception {
     long seed = System.nanoTime();
-    System.out.println("FollowedReadersTest seed " + seed);
+    System.out.println("ConcurrentReplicaLookupTest seed " + seed);
     FollowedLog log = open();
     CompletableFuture<Void> replication =
         CompletableFuture.runAsync(() -> follow(log, new Random(seed)));

@@ -94,6 +94,8 @@ public final class CommitValidation {
     }
     long position = basePosition + writes.size();
     CommittedOffset after = offsetToStore(entry, precheck.id(), stored, position);
+    // The change position is the log offset of the last record that changed the committed offset.
+    // Only a renewal keeps the previous one.
     boolean renewal = after.changePosition() != position;
     writes.add(new Write(precheck.partition(), after, note(after, stored, renewal)));
     results.add(

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Recovers a {@link FollowedLog}, the local replica of a Kafka partition, from its segments and its
- * state file after a shutdown or crash. It truncates the log at the first corruption, because the
+ * state file (its checkpoint) after a shutdown or crash. It truncates the log at the first corruption, because the
  * data can be fetched again. Not thread-safe; use one loader per directory.
  */
 final class FollowedLoader {
@@ -257,7 +257,7 @@ final class FollowedLoader {
 
   /**
    * Discards the corrupt ranges that lie beyond the recovered log. They are detected again when
-   * those offsets are refetched.
+   * those offsets are refetched. Does the same for the ranges whose transaction outcome is unknown.
    */
   private void dropCorruptRangesBeyondLogEnd() {
     long end = segments.isEmpty() ? state.logStartOffset() : lastEnd();
@@ -277,6 +277,7 @@ final class FollowedLoader {
             .toList();
     state = state.withRanges(retained, unknownOutcomes);
     if (end < state.endOffset() && !segments.isEmpty()) {
+      // The end of the log was lost, and it may have contained a commit or abort marker.
       state = state.withEarlierTransactionsUnresolved(segments.get(0).baseOffset());
     }
   }

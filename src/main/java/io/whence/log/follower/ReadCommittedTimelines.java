@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains the READ_COMMITTED timelines of a replica that contains transactions. A <i>timeline</i>
  * is a segment's exact timestamp-to-offset index. A READ_COMMITTED timeline omits aborted records,
- * and covers only <i>stable</i> records, which are those below the last stable offset.
+ * and covers only <i>stable</i> records, which are those below the last stable offset. A
+ * segment's <i>committed view</i> has the READ_COMMITTED timeline, and its <i>uncommitted view</i>
+ * has the unfiltered one.
  *
  * <p>The timelines are extended as the last stable offset advances, so only newly stable records
  * are read. A fully stable segment without aborted records uses its ordinary, unfiltered timeline.
@@ -342,6 +344,8 @@ final class ReadCommittedTimelines {
     if (!timeline.first(first) || first.offset() >= start) {
       return Optional.empty();
     }
+    // A timeline may omit records that could not be a lookup result until the earlier records were
+    // deleted. Reread the log up to the offset from which the timeline is still correct.
     long exactFromOffset = timeline.firstExactOffset(start);
     SegmentTimeline rereadRecords =
         TimelineScan.of(log, IsolationLevel.READ_COMMITTED, start, exactFromOffset).timeline();

@@ -7,7 +7,8 @@ import io.whence.model.TimeWindow;
  * would add an index entry. The index stores the exact timestamp range of each block's data
  * records, so a search reads only the blocks that can contain the result. Immutable.
  *
- * <p>Successive versions of the index share their arrays ({@link BlockArrays}). The last block is
+ * <p>Successive versions of the index share their columns, which are parallel arrays with one
+ * entry per block ({@link BlockArrays}). The last block is
  * still open for appends, so each version stores that block's summary separately.
  */
 public final class BlockIndex implements BlockSource {
@@ -97,7 +98,7 @@ public final class BlockIndex implements BlockSource {
   }
 
   /**
-   * Returns the largest batch header timestamp up to and including the block's first batch, or a
+   * Returns the largest maxTimestamp in the batch headers up to and including the block's first batch, or a
    * negative value if there is none.
    */
   long headerMaxMs(int block) {
@@ -105,7 +106,7 @@ public final class BlockIndex implements BlockSource {
   }
 
   /**
-   * Returns the last offset of the earliest batch whose header timestamp equals {@link
+   * Returns the last offset of the earliest batch whose maxTimestamp equals {@link
    * #headerMaxMs}, relative to the segment's base offset.
    */
   int relativeHeaderMaxOffset(int block) {
@@ -205,6 +206,10 @@ public final class BlockIndex implements BlockSource {
     return block == blockCount - 1;
   }
 
+  /**
+   * Returns whether a block is the first of a closed group. A group is a fixed number of consecutive
+   * blocks that a search can skip together. It is closed if it does not include the last block.
+   */
   private boolean startsClosedGroup(int block) {
     return block % BlockArrays.GROUP_SIZE == 0 && block + BlockArrays.GROUP_SIZE < blockCount;
   }

@@ -18,10 +18,10 @@ import java.util.zip.CRC32C;
  *   int64  minimum timestamp
  *   int64  maximum timestamp
  *   int64  how far timestamps are out of order, see {@link TimestampHealth}
- *   int64  largest batch header timestamp
+ *   int64  largest maxTimestamp in any batch header
  *   int64  last offset of the first batch with that timestamp
- *   int64  header timestamp of the segment's first batch
- * Transaction events:
+ *   int64  maxTimestamp in the header of the segment's first batch
+ * Transaction events (transactional data batches, and commit and abort markers):
  *   int32  event count, then per event: int8 kind, int64 producer ID, int64 offset
  * </pre>
  */

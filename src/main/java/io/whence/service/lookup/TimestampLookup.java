@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If a result may depend on records that are not replicated yet, the request runs a
  * confirmation: it fetches the log end offsets from the leaders and waits for the replicas to reach
  * them. A partition that needs a confirmation is <i>deferred</i>, and its results are provisional
- * until the confirmation completes. The time since a replica or a cached partition list was last
+ * until the confirmation completes. A deferred partition is <i>outdated</i> if its lookups must run
+ * (again) after the confirmation. The time since a replica or a cached partition list was last
  * checked with Kafka is its <i>staleness</i>. {@link PartitionLookups} describes the full sequence.
  *
  * <p>Not thread-safe.
@@ -80,7 +81,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private final PartitionResolver resolver;
   private final ResolveTimestampRequest request;
   private final CallScope scope;
+
+  /** A pool of workspaces. A workspace is a set of buffers that one request uses at a time. */
   private final Workspaces workspaces;
+
   private final LookupOptions options;
   private @Nullable RowBatch batch;
   private @Nullable RowResolver rowResolver;
@@ -152,7 +156,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         step = pass == Pass.ANTICIPATE ? endAnticipatePass(slice) : endResolution(slice);
       }
     } while (step == AdvanceStatus.DONE && writer == null);
-    // Wait for a running confirmation before requesting a worker. The scheduler may reset a task
+    // Wait for a running confirmation before returning NEEDS_IO, which moves the task to a worker
+    // thread. The scheduler may reset a task
     // that is waiting for a worker, which would discard the confirmation.
     return step == AdvanceStatus.NEEDS_IO && !onWorker && reads().isConfirming()
         ? AdvanceStatus.WAITING
@@ -216,7 +221,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return write(slice) ? AdvanceStatus.DONE : AdvanceStatus.YIELD;
   }
 
-  /** Returns false if the time slice ended before the response was complete. */
+  /** Encodes the response. Returns false if the time slice ended before the response was complete. */
   private boolean write(TimeSlice slice) {
     if (writer == null) {
       requireWorkspace().tally().clear();
@@ -314,7 +319,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   /**
-   * Validates the request and acquires a workspace, which is a pooled set of buffers. Returns early
+   * Validates the request and acquires a workspace. Returns early
    * if the task must yield or the topic metadata must be refreshed first.
    */
   private AdvanceStatus prepare(TimeSlice slice) {
@@ -420,7 +425,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return AdvanceStatus.DONE;
   }
 
-  /** Returns false if the next row needs a worker. */
+  /**
+   * Resolves the next row, queues it for another node, or leaves it for the {@link Pass#REPEAT}
+   * pass. Returns false if the row must be resolved on a worker thread.
+   */
   private boolean resolveRow(QueryRows query, TimeSlice slice) {
     int partition = query.partition(nextIndex);
     return (router != null && router.tryForward(query, partition, query.firstRow() + nextIndex))

@@ -22,7 +22,10 @@ final class ExportResponses implements AutoCloseable {
 
   private final RecordScan scan;
   private final ExportFilter filter;
+
+  /** Throws if an exported topic was recreated during the export. */
   private final Runnable topicCheck;
+
   private long remainingRecords;
   private long responseBytes;
   private long startNanos;
@@ -53,7 +56,7 @@ final class ExportResponses implements AutoCloseable {
         response.addChunks(filterChunk(pendingChunk == null ? scan.next() : pendingChunk));
       } while (hasNext() && responseBytes < RESPONSE_BYTES && !isTimeLimitReached());
     } finally {
-      topicCheck.run(); // If the topic was recreated, this error replaces any read failure.
+      topicCheck.run(); // An exception from this check replaces any read failure.
     }
     if (!hasNext()) {
       scan.verifyTopics();

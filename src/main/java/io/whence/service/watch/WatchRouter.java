@@ -93,7 +93,7 @@ final class WatchRouter {
   }
 
   /**
-   * Requests that every node with a replica index the watched topics, so that any of these nodes
+   * Asks the nodes that have a replica to start indexing the watched topics, so that any of them
    * can take over the watch.
    */
   void requestIndexes() {

@@ -130,7 +130,7 @@ class ArchiveDamageTest {
   @Test
   void flippedByteInSealedSegment_failsOnlyAffectedLookups() throws IOException {
     long seed = System.nanoTime();
-    System.out.println("ArchiveDamageTest seed " + seed);
+    System.out.println("ArchiveCorruptionTest seed " + seed);
     Random random = new Random(seed);
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     ArchiveOptions options =
