@@ -52,6 +52,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
             + " partitions have records with unusual timestamps");
   }
 
+  /** Returns whether the partition has future, missing or out-of-order timestamps. */
   private static boolean isUnusual(PartitionDescription partition) {
     return partition.getTimestampReport().getEffectsCount() > 0;
   }
@@ -123,7 +124,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
   }
 
   private static String disorderEffect(TimestampReport report) {
-    return "window ranges include other records; up to "
+    return "offset ranges include records outside the time window; up to "
         + TimeDisplay.formatDuration(report.getMaxDisorderMs())
         + " late";
   }

@@ -86,7 +86,10 @@ public class KafkaMetrics {
     return () -> gauges.forEach(registry::remove);
   }
 
-  /** Registers the membership gauges of a source, and returns a task that removes them. */
+  /**
+   * Registers the gauges for a source's Whence cluster, and returns a task that removes them. An
+   * absent node has left recently, and a warming node is still catching up with Kafka.
+   */
   public Runnable registerClusterGauges(String source, Cluster cluster, int replicationFactor) {
     List<Meter> gauges =
         List.of(

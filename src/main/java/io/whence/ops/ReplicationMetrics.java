@@ -124,6 +124,7 @@ final class ReplicationMetrics implements KafkaEvents {
     LOG.debugf("fetch failed: lane=%s partition=%s: %s", fetcher, partition, fault.message());
   }
 
+  /** Reports a failure of a partition's feed, the callback that stores the fetched records. */
   @Override
   public void feedFailed(
       String fetcher, TopicPartition partition, int consecutiveFailures, RuntimeException failure) {

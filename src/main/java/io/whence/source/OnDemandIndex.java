@@ -17,9 +17,10 @@ public interface OnDemandIndex {
    *
    * @param fromMs the time from which records are indexed; empty if there is no index, or if it
    *     covers only new records
-   * @param pinned whether {@link #start} exempted the index from expiring when idle, and from the
-   *     limit on how many bytes of older records are downloaded ({@code maxBackfillBytes})
+   * @param pinned whether {@link #start} was called for the index. A pinned index does not expire
+   *     when idle, and {@code maxBackfillBytes} does not apply to it.
    * @param expiresMs the time at which the index is dropped unless it is queried again
+   * @param maxBackfillBytes the limit on the bytes of older records that are downloaded
    */
   record State(
       boolean started,

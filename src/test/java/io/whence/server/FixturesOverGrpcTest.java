@@ -54,7 +54,7 @@ class FixturesOverGrpcTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyFixtureQueryOverGrpc_equalsBruteForce(String name) {
+  void timestampLookupsOnFixtureLogs_matchBruteForceSearch(String name) {
     Fixture fixture = Fixtures.load(name);
     for (Partition partition : fixture.partitions()) {
       for (IsolationLevel isolation : IsolationLevel.values()) {

@@ -112,7 +112,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void deadline_endsTheWatch() {
+  void clientDeadlineExpires_watchFailsWithDeadlineExceeded() {
     Iterator<WatchTimestampResponse> events =
         client.resolver.withDeadlineAfter(300, TimeUnit.MILLISECONDS).watchTimestamp(request(T));
 

@@ -93,6 +93,7 @@ final class Selection {
               + startOffset()
               + ", because the end is exclusive");
     }
+    // The results are unused. These calls throw if the filters or --max-lateness are invalid.
     filters.request();
     search.lateness.millis();
     Window window = windowOptions.parse(times);
@@ -120,11 +121,11 @@ final class Selection {
             // Require current metadata, so that newly added partitions are included.
             .setMaxStalenessMs(0)
             .setAllowUnusualTime(window.allowUnusualTime());
-    for (TopicPartitions scope : query.selectedPartitions(client, source)) {
+    for (TopicPartitions selected : query.selectedPartitions(client, source)) {
       request.addQueries(
           WindowQuery.newBuilder()
-              .setTopic(scope.getTopic())
-              .addAllPartitions(scope.getPartitionsList())
+              .setTopic(selected.getTopic())
+              .addAllPartitions(selected.getPartitionsList())
               .setFrom(window.from())
               .setTo(window.to()));
     }
@@ -165,7 +166,7 @@ final class Selection {
   }
 
   /**
-   * Exports a single offset as a test, so that the server rejects an invalid {@code --event-time}
+   * Sends a trial export request for a single offset, so that the server rejects an invalid {@code --event-time}
    * before the command prints how much data it will read.
    */
   private void validateEventTime(Client client, ExportRecordsRequest request, ExportPlan plan)

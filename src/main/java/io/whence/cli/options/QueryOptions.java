@@ -60,13 +60,13 @@ public final class QueryOptions implements ConditionalOptions {
    * there is a pattern.
    */
   public List<TopicPartitions> selectedPartitions(Client client, String source) {
-    List<TopicPartitions> scopes = new ArrayList<>();
+    List<TopicPartitions> selections = new ArrayList<>();
     List<TopicPattern> patterns = new ArrayList<>();
-    for (TopicPartitions scope : topics.parseTopics(arguments)) {
-      if (TopicPattern.isPattern(scope.getTopic())) {
-        patterns.add(TopicPattern.of("--topic", scope.getTopic(), scope.getPartitionsList()));
+    for (TopicPartitions selection : topics.parseTopics(arguments)) {
+      if (TopicPattern.isPattern(selection.getTopic())) {
+        patterns.add(TopicPattern.of("--topic", selection.getTopic(), selection.getPartitionsList()));
       } else {
-        scopes.add(scope);
+        selections.add(selection);
       }
     }
     if (allTopics) {
@@ -83,13 +83,13 @@ public final class QueryOptions implements ConditionalOptions {
           ListTopicsRequest.newBuilder().setSource(source).setRefresh(true).build();
       ListTopicsResponse listing = client.log(log -> log.listTopics(request));
       metadataRefreshError = listing.getRefreshProblem();
-      addMatches(patterns, listing, scopes);
+      addMatches(patterns, listing, selections);
     }
-    if (scopes.isEmpty()) {
+    if (selections.isEmpty()) {
       throw new BadInputException(
           "--topic", "missing TOPIC; name one as an argument or with --topic, or use --all-topics");
     }
-    return scopes;
+    return selections;
   }
 
   @Override
@@ -108,14 +108,14 @@ public final class QueryOptions implements ConditionalOptions {
   }
 
   private void addMatches(
-      List<TopicPattern> patterns, ListTopicsResponse listing, List<TopicPartitions> scopes) {
+      List<TopicPattern> patterns, ListTopicsResponse listing, List<TopicPartitions> selections) {
     List<TopicSummary> candidates =
         listing.getTopicsList().stream()
             .filter(topic -> !excludeInternal || !INTERNAL_TOPICS.contains(topic.getTopic()))
             .toList();
     Map<String, Set<Integer>> matches = new TreeMap<>();
     patterns.forEach(pattern -> pattern.select(candidates, matches));
-    for (TopicPartitions namedTopic : scopes) {
+    for (TopicPartitions namedTopic : selections) {
       matches
           .getOrDefault(namedTopic.getTopic(), new TreeSet<>())
           .removeIf(
@@ -125,7 +125,7 @@ public final class QueryOptions implements ConditionalOptions {
     }
     matches.values().removeIf(Set::isEmpty);
     Set<String> namedTopics =
-        scopes.stream().map(TopicPartitions::getTopic).collect(Collectors.toSet());
+        selections.stream().map(TopicPartitions::getTopic).collect(Collectors.toSet());
     matches.forEach(
         (topic, partitions) -> {
           // Select a whole topic with an empty partition list, which also covers any partitions
@@ -133,7 +133,7 @@ public final class QueryOptions implements ConditionalOptions {
           boolean wholeTopic =
               !namedTopics.contains(topic)
                   && patterns.stream().anyMatch(pattern -> pattern.selectsAllPartitions(topic));
-          scopes.add(
+          selections.add(
               TopicPartitions.newBuilder()
                   .setTopic(topic)
                   .addAllPartitions(wholeTopic ? Set.of() : partitions)

@@ -34,6 +34,7 @@ final class OffsetReads {
    */
   static final Duration OPEN_TRANSACTION_WAIT = Duration.ofMillis(250);
 
+  /** The pause before retrying a read that found an open transaction. */
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** A placeholder group state. Reading the real membership would need a separate, slow request. */

@@ -8,7 +8,7 @@ public enum PlanOutcome {
   UNCHANGED,
   /**
    * The requested target does not exist in the partition. The nearest valid offset is planned
-   * instead, and the client must accept it.
+   * instead, but it is committed only if the client explicitly accepts it.
    */
   FALLBACK,
   /** The partition is left out of the reset. */

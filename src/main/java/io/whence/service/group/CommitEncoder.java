@@ -41,8 +41,8 @@ final class CommitEncoder {
   }
 
   /**
-   * Encodes a {@link CommitOffsetResponse}. {@code groupResults} has one element per batch, in
-   * order.
+   * Encodes a {@link CommitOffsetResponse}. A batch contains the request's entries for one group, and
+   * {@code groupResults} has one element per batch, in the same order.
    */
   EncodedMessage encodeResponse(List<GroupCommitResult> groupResults) {
     MessageBytes out = new MessageBytes();
@@ -68,7 +68,10 @@ final class CommitEncoder {
     return out.toMessage();
   }
 
-  /** Records commit outcomes in metrics, except for a dry run. */
+  /**
+   * Records commit outcomes in metrics, except for a dry run. The results of a duplicate request,
+   * which repeat those of the original request, are counted as "replayed".
+   */
   void recordMetrics(List<GroupCommitResult> groupResults) {
     if (request.getDryRun()) {
       return;

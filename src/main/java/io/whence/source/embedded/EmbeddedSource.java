@@ -47,7 +47,10 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   private final EmbeddedTopics topics;
   private final Maintenance maintenance;
   private final DelayedDeleter deleter;
+
+  /** The memory budget for timelines, which are the segments' timestamp-to-offset indexes. */
   private final TimelineBudget budget;
+
   private List<String> warnings = List.of();
 
   private EmbeddedSource(String name, DataDirectory data, EmbeddedOptions options, Disk disk) {

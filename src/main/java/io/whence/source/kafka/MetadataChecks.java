@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * request that is already in flight, because the response could miss changes made just before the
  * client request arrived.
  *
- * <p>A second thread applies changes, because opening a large topic's replicas must not delay the
+ * <p>A check is <em>optional</em> if the client request can use the cached metadata when the check
+ * fails (see {@link MetadataCheck#required}).
+ *
+ * <p>A second thread applies metadata changes to the cache, because opening a large topic's replicas must not delay the
  * checks of other topics.
  *
  * <p>Thread-safe. Queueing a check never blocks.
@@ -156,7 +159,7 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * Called with the topic metadata that any Kafka response contained. If the topic ID shows that
+   * Called whenever a Kafka response contains metadata for a topic. If the topic ID shows that
    * the topic was recreated, the old topic immediately stops being served.
    */
   void onTopicMetadata(String name, TopicId id, int partitionCount) {
@@ -167,6 +170,10 @@ final class MetadataChecks implements AutoCloseable {
     }
   }
 
+  /**
+   * Invalidates the cached topic if Kafka reported a new ID for it, and returns whether it did. A
+   * retired ID belongs to a deleted topic and comes from stale metadata, so it is ignored.
+   */
   private boolean invalidateIfRecreated(@Nullable FollowedTopic cached, TopicId id) {
     if (cached == null || id.equals(cached.id()) || id.isPlaceholder() || topics.isRetired(id)) {
       return false;

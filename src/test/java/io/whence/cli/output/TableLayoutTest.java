@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TableLayoutTest {
   @Test
-  void narrowTerminal_printsDateInHeaderAndTopicAndNotesOnSeparateLines() {
+  void narrowTerminal_movesDateToHeaderAndGivesTopicAndNotesTheirOwnLines() {
     TextTable table =
         new TextTable(
             TextTable.left("topic"),

@@ -33,7 +33,7 @@ class TimestampReportsTest {
   }
 
   @Test
-  void retentionUnlimitedOrIgnoresFutureTimestamps_futureSegmentDoesNotBlockRetention() {
+  void futureTimestamps_doNotBlockRetentionThatIsUnlimitedOrIgnoresThem() {
     assertThat(
             new RetentionRule(true, false)
                 .firstBlockingOffset(List.of(OLD, FUTURE, UNTIMED), NOW_MS))

@@ -18,7 +18,7 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes log end requests to leaders, with one request in flight per broker. An <i>entry</i> is the
+ * Looks up high watermarks by sending ListOffsets requests to the partition leaders, with one request in flight per broker. An <i>entry</i> is the
  * lookup of one partition in a {@link LogEndBatch}. A new entry always waits for the next request,
  * because a request that is already in flight may return an offset that the broker read before the
  * lookup started. An entry that cannot be resolved quickly is passed to the batch's slower fallback

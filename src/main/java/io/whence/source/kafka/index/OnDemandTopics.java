@@ -24,9 +24,10 @@ import org.jboss.logging.Logger;
  * limited rate, stores each index's start time and usage, and drops indexes when they are idle or
  * an operator requests it. Thread-safe; methods that change an index block on file I/O.
  *
- * <p>An index is pinned if an operator started it. A topic is primed if an earlier queried time has
- * been recorded for it. If a {@code local_only} lookup (one that must not query the brokers)
- * arrives for a primed topic, the topic is indexed from the recorded time.
+ * <p>A topic's <i>demand</i> is the requested start time of its index. An index is <i>pinned</i> if
+ * an operator started it; a pinned index never expires. A topic is <i>primed</i> if the earliest
+ * timestamp that past lookups queried has been recorded. If a {@code local_only} lookup (one that
+ * must not query the brokers) arrives for a primed topic, the topic is indexed from that timestamp.
  */
 public final class OnDemandTopics {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
@@ -205,8 +206,8 @@ public final class OnDemandTopics {
   }
 
   /**
-   * Allows as many more of a topic's replicas to be opened as the rate limit permits. Returns
-   * whether any were allowed.
+   * Increases the number of a topic's replicas that may be opened, as far as the rate limit allows.
+   * Returns whether the number increased.
    */
   private boolean admit(TopicDemand topic) {
     int requested = find(topic).map(FollowedTopic::count).orElse(0) - topic.admittedPartitions;
