@@ -149,7 +149,7 @@ final class KafkaLifecycle implements SourceLifecycle {
             resources,
             indexLimits(),
             config.writable());
-    KafkaSource openedSource = KafkaSource.open(name, options, clusterOptions, eventIndex());
+    KafkaSource openedSource = KafkaSource.open(name, options, clusterOptions, eventTimeIndex());
     source = openedSource;
     removeSourceGauges =
         metrics.registerPartitionGauges(name, openedSource::hasMetadata, openedSource::health);
@@ -209,7 +209,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         : LagGauges.Selection.ONLY_EVENT_TIME;
   }
 
-  private Optional<EventTimeIndex> eventIndex() throws Exception {
+  private Optional<EventTimeIndex> eventTimeIndex() throws Exception {
     Optional<EventTimeSetting> setting = EventTimeSettings.of(config);
     return setting.isEmpty()
         ? Optional.empty()

@@ -66,7 +66,7 @@ class ServerLifecycle {
 
   void onStart(@Observes StartupEvent event, LookupWarmUp warmUp, HttpApiServer http) {
     health.markStarting();
-    CallErrors.onLateFailure(
+    CallErrors.setLateFailureHandler(
         failure -> LOG.error("an error occurred in a call that had already completed", failure));
     List<String> problems =
         EnvironmentChecks.problems(

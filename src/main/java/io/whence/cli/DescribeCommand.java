@@ -114,8 +114,8 @@ final class DescribeCommand implements Callable<Integer> {
   }
 
   private void configureSchemaRegistry(Client client) {
-    if (eventTime != null && client.local().isPresent()) {
-      client.local().get().useRegistry(Optional.ofNullable(registry));
+    if (eventTime != null && client.localChannel().isPresent()) {
+      client.localChannel().get().useRegistry(Optional.ofNullable(registry));
     } else if (registry != null) {
       throw new BadInputException(
           "--schema-registry",

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 
 /**
  * Prints a DescribeTopic response as tables. The note "followed from N" means that Whence
- * replicates the partition only from offset N onward. The note "future" means that the largest timestamp is
- * later than the server's time. The "disorder" column is the largest amount
- * by which a timestamp is older than that of an earlier record. Immutable.
+ * replicates the partition only from offset N onward. The note "future" means that the largest
+ * timestamp is later than the server's time. The "disorder" column is the largest amount by which a
+ * timestamp is older than that of an earlier record. Immutable.
  */
 record DescribeTables(OutputOptions output, TimeDisplay times) {
 

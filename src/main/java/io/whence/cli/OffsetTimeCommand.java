@@ -74,7 +74,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
       } else if (output.format() == Format.csv) {
         new LookupCsv(output, times).print(response);
       }
-      output.warnOfRetention(partitionsWithDeletedRecords(response));
+      output.warnAboutDeletedRecords(partitionsWithDeletedRecords(response));
       stalenessNotes(response).print(output);
       tally.printFailures(output);
       return tally.exitCode();

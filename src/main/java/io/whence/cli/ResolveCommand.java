@@ -139,7 +139,7 @@ final class ResolveCommand implements Callable<Integer> {
     // A "bounded" result may be incomplete, because the server stopped its scan early.
     BoundedResults.printSummaryNote(
         response.getResultsList().stream().map(BoundedResults::of), output);
-    output.warnOfRetention(partitionsWithDeletedRecords(response));
+    output.warnAboutDeletedRecords(partitionsWithDeletedRecords(response));
     for (TimestampQueryResult result : response.getResultsList()) {
       result.getAnswersList().stream()
           .filter(TimestampAnswer::hasCompactionCheckAgeMs)

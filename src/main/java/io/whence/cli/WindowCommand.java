@@ -112,7 +112,7 @@ final class WindowCommand implements Callable<Integer> {
     }
     BoundedResults.printSummaryNote(
         response.getResultsList().stream().map(BoundedResults::of), output);
-    output.warnOfRetention(partitionsWithDeletedRecords(response));
+    output.warnAboutDeletedRecords(partitionsWithDeletedRecords(response));
     tally.printFailures(output);
     return tally.exitCode();
   }

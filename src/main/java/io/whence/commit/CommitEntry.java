@@ -38,7 +38,7 @@ public record CommitEntry(
    * records. That is the case if the entry allows a rewind, or allows an offset outside the log,
    * for which consumers apply {@code auto.offset.reset}.
    */
-  public boolean mayReset() {
+  public boolean mayActAsReset() {
     return allowRewind || allowOutOfRange;
   }
 }

@@ -25,5 +25,5 @@ public sealed interface Expected {
    * The committed offset must not have changed since {@code committed} was read. The condition also
    * fails if the offset was changed and then set back to the same value.
    */
-  record Change(CommittedOffset committed) implements Expected {}
+  record UnchangedSince(CommittedOffset committed) implements Expected {}
 }

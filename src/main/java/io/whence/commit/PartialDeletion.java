@@ -32,7 +32,7 @@ public final class PartialDeletion {
   }
 
   /** Returns the offsets that {@link #annotate} added, if any. */
-  public static Map<String, Long> deleted(WhenceException failure) {
+  public static Map<String, Long> deletedOffsets(WhenceException failure) {
     String text = failure.metadata().get(KEY);
     return text == null
         ? Map.of()

@@ -61,7 +61,7 @@ final class SentResponses {
     }
     if (unchargedBytes > 0) {
       chargeQuota();
-      startTimer();
+      startStallTimer();
     }
     return false;
   }
@@ -70,7 +70,7 @@ final class SentResponses {
    * Starts the stall timer, unless it is already running. The timer is cancelled when the client
    * reads its responses.
    */
-  void startTimer() {
+  void startStallTimer() {
     if (cancelTimer == null) {
       cancelTimer = loop.schedule(this::onStallTimeout, stallTimeout);
     }

@@ -17,7 +17,9 @@ import java.util.function.Supplier;
  * Closes a streaming call with DEADLINE_EXCEEDED just before its deadline. Otherwise gRPC sends
  * RST_STREAM, which proxies report as their own error.
  *
- * <p>This interceptor also prevents every call, including a unary call, from sending anything after its deadline, because HAProxy closes the whole connection when a frame follows RST_STREAM. Immutable.
+ * <p>This interceptor also prevents every call, including a unary call, from sending anything after
+ * its deadline, because HAProxy closes the whole connection when a frame follows RST_STREAM.
+ * Immutable.
  */
 public final class StreamDeadlines implements ServerInterceptor {
   /**

@@ -125,7 +125,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   }
 
   private void triggerProcessing() {
-    loop.runOrExecute(this::process);
+    loop.runNowOrEnqueue(this::process);
   }
 
   private void process() {
@@ -182,7 +182,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     } else if (queuedRequests.isEmpty()) {
       return false;
     } else if (!sentResponses.clientHasCaughtUp()) {
-      sentResponses.startTimer();
+      sentResponses.startStallTimer();
       return false;
     } else if (slice.hasElapsed()) {
       yieldEventLoop();
@@ -197,7 +197,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     requestRunning = true;
     request
         .run(context.withTimeout(dispatcher.limits().defaultDeadline()))
-        .emitOn(loop::runOrExecute)
+        .emitOn(loop::runNowOrEnqueue)
         .subscribe()
         .with(this::send);
   }

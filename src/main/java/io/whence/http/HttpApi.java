@@ -69,7 +69,7 @@ public final class HttpApi {
     router
         .get("/console/time")
         .handler(guard::check)
-        .blockingHandler(new PastedTimes(clock)::handle, false);
+        .blockingHandler(new TimeParsingEndpoint(clock)::handle, false);
     ConsoleSession session = new ConsoleSession(access, contexts);
     router.get("/console/sign-in").handler(guard::check).handler(session::sendSignInSettings);
     router.get("/console/rights").handler(guard::check).handler(session::sendAccessRights);

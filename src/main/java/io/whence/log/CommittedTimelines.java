@@ -49,7 +49,7 @@ final class CommittedTimelines {
     SegmentIndex index = view.index();
     TimelineScan scan =
         TimelineScan.of(log, IsolationLevel.READ_COMMITTED, index.baseOffset(), index.nextOffset());
-    SegmentTimeline timeline = scan.timeline().compacted();
+    SegmentTimeline timeline = scan.timeline().packedIntoOnePart();
     return new SegmentView(
         view.file(), index.withTimestamps(scan.timestampHealth()), budget.reserve(timeline));
   }

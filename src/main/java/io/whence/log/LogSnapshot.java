@@ -306,7 +306,7 @@ public final class LogSnapshot {
         && unreplicated.mayContainAtOrAfter(fromMs)
         && startOffset < unreplicated.endOffset()
         && endOffset > unreplicated.startOffset()) {
-      throw unreplicated.asFailure();
+      throw unreplicated.toException();
     }
   }
 

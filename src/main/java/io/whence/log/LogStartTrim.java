@@ -26,7 +26,7 @@ public final class LogStartTrim {
         .ifPresent(
             firstSegment ->
                 of(firstSegment, logStartOffset, Long.MAX_VALUE)
-                    .map(SegmentTimeline::compacted)
+                    .map(SegmentTimeline::packedIntoOnePart)
                     .ifPresent(timeline -> firstSegment.slot().set(Optional.of(timeline))));
   }
 

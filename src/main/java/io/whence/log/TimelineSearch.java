@@ -152,7 +152,7 @@ public final class TimelineSearch {
   private Result firstAtOrAfter(int segmentIndex, long timestampMs, TimelineHit hit) {
     SegmentTimeline timeline = loadedTimeline(segmentIndex);
     if (timeline == null
-        || (segmentIndex == 0 && startsBelowLogStart && !isTrimmed(timeline, hit))) {
+        || (segmentIndex == 0 && startsBelowLogStart && !isTrimmedToLogStart(timeline, hit))) {
       return Result.NOT_LOADED;
     }
     return timeline.firstAtOrAfter(timestampMs, hit) ? Result.FOUND : Result.NONE;
@@ -199,7 +199,7 @@ public final class TimelineSearch {
             : Math.min(sealed.firstWithRecordAtOrAfter(timestampMs), lastIndex);
     SegmentTimeline timeline = slot(segmentIndex).timeline();
     return timeline == null
-            || (segmentIndex == 0 && startsBelowLogStart && !isTrimmed(timeline, scratch))
+            || (segmentIndex == 0 && startsBelowLogStart && !isTrimmedToLogStart(timeline, scratch))
         ? null
         : timeline;
   }
@@ -209,7 +209,7 @@ public final class TimelineSearch {
     int segmentIndex = lastSegmentAtOrBefore(timestampMs);
     SegmentTimeline timeline = segmentIndex < 0 ? null : slot(segmentIndex).timeline();
     return timeline == null
-            || (segmentIndex == 0 && startsBelowLogStart && !isTrimmed(timeline, scratch))
+            || (segmentIndex == 0 && startsBelowLogStart && !isTrimmedToLogStart(timeline, scratch))
         ? null
         : timeline;
   }
@@ -232,7 +232,7 @@ public final class TimelineSearch {
    * record whose timestamp is smaller than that of an earlier record. If the earlier record is
    * below the log start offset, the omitted record could be the correct result.
    */
-  private boolean isTrimmed(SegmentTimeline timeline, TimelineHit scratch) {
+  private boolean isTrimmedToLogStart(SegmentTimeline timeline, TimelineHit scratch) {
     return !timeline.first(scratch) || scratch.offset() >= logStartOffset;
   }
 

@@ -22,9 +22,9 @@ public final class TransactionTracker {
   private final Map<Long, Long> open = new LinkedHashMap<>();
 
   /** The corrupt offset ranges, which may have contained commit or abort markers. */
-  private final List<Damage> damages = new ArrayList<>();
+  private final List<Damage> corruptRanges = new ArrayList<>();
 
-  private final UnknownOutcomes outcomes = new UnknownOutcomes(damages);
+  private final UnknownOutcomes outcomes = new UnknownOutcomes(corruptRanges);
 
   /** The offset ranges of completed transactions whose commit or abort marker is missing. */
   private final List<Damage> missingMarkers = new ArrayList<>();
@@ -36,18 +36,18 @@ public final class TransactionTracker {
    * Creates a tracker positioned at the beginning of a log.
    *
    * @param openBefore the first offset of each producer's transaction that was already open
-   * @param damages the corrupt ranges, in offset order
+   * @param corruptRanges the corrupt ranges, in offset order
    */
-  public TransactionTracker(Map<Long, Long> openBefore, List<Damage> damages) {
+  public TransactionTracker(Map<Long, Long> openBefore, List<Damage> corruptRanges) {
     openBefore.entrySet().stream()
         .sorted(Map.Entry.comparingByValue())
         .forEach(entry -> open.put(entry.getKey(), entry.getValue()));
-    this.damages.addAll(damages);
+    this.corruptRanges.addAll(corruptRanges);
   }
 
   /** Adds a corrupt range, which must follow all earlier ranges and events. */
-  public void addDamage(Damage damage) {
-    damages.add(damage);
+  public void addCorruptRange(Damage damage) {
+    corruptRanges.add(damage);
   }
 
   /** Applies an event. Events must arrive in offset order. */

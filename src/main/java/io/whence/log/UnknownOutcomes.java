@@ -14,38 +14,41 @@ import java.util.Map;
  * may end a later transaction of the same producer. Not thread-safe.
  */
 final class UnknownOutcomes {
-  private final List<Damage> damages;
-  private int nextDamageIndex;
+  private final List<Damage> corruptRanges;
+  private int nextCorruptRangeIndex;
 
   /**
    * For each producer ID, the most recent corrupt range that started while the producer had an open
    * transaction.
    */
-  private final Map<Long, Damage> spannedDamage = new HashMap<>();
+  private final Map<Long, Damage> corruptRangeByProducer = new HashMap<>();
 
   private final List<Damage> unknownRanges = new ArrayList<>();
 
   UnknownOutcomes(List<Damage> corruptRanges) {
-    this.damages = corruptRanges;
+    this.corruptRanges = corruptRanges;
   }
 
   /**
-   * Processes the corrupt ranges that start at or before an event. If the event is a commit or abort
-   * marker, and its producer had an open transaction where a corrupt range started, then the
+   * Processes the corrupt ranges that start at or before an event. If the event is a commit or
+   * abort marker, and its producer had an open transaction where a corrupt range started, then the
    * transaction's offsets before that range are added to {@link #unknownRanges()}.
    *
-   * @param openTransactions the first offset of each producer's transaction that is open before the event
+   * @param openTransactions the first offset of each producer's transaction that is open before the
+   *     event
    */
   void advanceTo(TransactionEvent event, Map<Long, Long> openTransactions) {
-    while (nextDamageIndex < damages.size()
-        && damages.get(nextDamageIndex).range().startOffset() <= event.offset()) {
-      Damage damage = damages.get(nextDamageIndex);
-      openTransactions.keySet().forEach(producerId -> spannedDamage.put(producerId, damage));
-      nextDamageIndex++;
+    while (nextCorruptRangeIndex < corruptRanges.size()
+        && corruptRanges.get(nextCorruptRangeIndex).range().startOffset() <= event.offset()) {
+      Damage damage = corruptRanges.get(nextCorruptRangeIndex);
+      openTransactions
+          .keySet()
+          .forEach(producerId -> corruptRangeByProducer.put(producerId, damage));
+      nextCorruptRangeIndex++;
     }
     boolean isMarker =
         event.kind() == TransactionEvent.Kind.COMMIT || event.kind() == TransactionEvent.Kind.ABORT;
-    Damage damage = isMarker ? spannedDamage.remove(event.producerId()) : null;
+    Damage damage = isMarker ? corruptRangeByProducer.remove(event.producerId()) : null;
     Long startOffset = openTransactions.get(event.producerId());
     if (damage != null && startOffset != null) {
       long end = Math.max(startOffset, damage.range().startOffset());

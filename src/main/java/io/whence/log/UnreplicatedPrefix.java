@@ -24,7 +24,7 @@ public record UnreplicatedPrefix(
     return timestampMs < timestampBoundMs || timestampBoundMs == Long.MAX_VALUE;
   }
 
-  WhenceException asFailure() {
+  WhenceException toException() {
     return WhenceException.of(
         ErrorReason.NOT_FOLLOWED,
         "the result may be in offsets ["

@@ -7,13 +7,13 @@ import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 
 /**
- * Decides which of a request's results must be confirmed with the partition leader. A <i>confirmation</i> fetches the
- * leader's log end offset and waits for the local replica to reach that offset. <i>Staleness</i> is
- * the time since the last confirmation.
+ * Decides which of a request's results must be confirmed with the partition leader. A
+ * <i>confirmation</i> fetches the leader's log end offset and waits for the local replica to reach
+ * that offset. <i>Staleness</i> is the time since the last confirmation.
  *
- * <p>Once the first record at or after a timestamp is found, later appends cannot change that result,
- * so it needs no confirmation. A lookup of the log start offset does not need a confirmation either.
- * Every other result depends on the log end. Immutable.
+ * <p>Once the first record at or after a timestamp is found, later appends cannot change that
+ * result, so it needs no confirmation. A lookup of the log start offset does not need a
+ * confirmation either. Every other result depends on the log end. Immutable.
  *
  * @param usesBrokers whether the source replicates a Kafka cluster and the request allows
  *     contacting that cluster's brokers

@@ -182,7 +182,9 @@ final class LogViews {
             ? Long.MAX_VALUE
             : Math.max(0, prefix.timestampBoundMs()) - 1;
     return storeRemoteView(
-        key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, prefixMaxTimestampMs));
+        key,
+        log,
+        new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, prefixMaxTimestampMs));
   }
 
   private LogView viewWithoutReplica(Key key, WhenceException cause) {
@@ -259,7 +261,7 @@ final class LogViews {
                     ms ->
                         topics.merge(
                             key.partition().topic(),
-                            new IndexMiss(ms, view.requiredMissingIndex()),
+                            new IndexMiss(ms, view.wasLookupIncomplete()),
                             IndexMiss::plus)));
     topics.forEach(
         (topic, miss) -> {

@@ -13,7 +13,7 @@ import io.whence.source.BrokerWait;
  * @param localOnly whether the request must not contact the brokers
  * @param maxStalenessMs the maximum time since a replica or a topic's partition list was last
  *     checked against Kafka
- * @param requestsIndexes whether the request may create or extend an on-demand index, and whether
+ * @param mayRequestIndexes whether the request may create or extend an on-demand index, and whether
  *     it resets that index's idle timeout. An on-demand index consists of local replicas of a topic
  *     that are created when queries need them and deleted when idle.
  */
@@ -24,7 +24,7 @@ public record LookupOptions(
     BrokerWait brokerWait,
     boolean localOnly,
     long maxStalenessMs,
-    boolean requestsIndexes) {
+    boolean mayRequestIndexes) {
   /** A staleness limit that accepts any replica. */
   public static final long ANY_STALENESS = Long.MAX_VALUE;
 
@@ -36,11 +36,12 @@ public record LookupOptions(
 
   public LookupOptions withLocalOnly(boolean local) {
     return new LookupOptions(
-        isolation, limits, peers, brokerWait, local, maxStalenessMs, requestsIndexes);
+        isolation, limits, peers, brokerWait, local, maxStalenessMs, mayRequestIndexes);
   }
 
   public LookupOptions withMaxStalenessMs(long ms) {
-    return new LookupOptions(isolation, limits, peers, brokerWait, localOnly, ms, requestsIndexes);
+    return new LookupOptions(
+        isolation, limits, peers, brokerWait, localOnly, ms, mayRequestIndexes);
   }
 
   public LookupOptions withoutIndexRequests() {

@@ -48,8 +48,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The ResolveTimestamp RPC is a special case, because it must not allocate objects for each
  * partition. Its handler performs step 3 itself, on the snapshots that {@link #reads} provides,
- * between {@link #startConfirmation} and {@link #applyConfirmation}. For step 4, it sends its own column-oriented
- * requests to the peers. It passes only the lookups that are still unresolved to {@link #run}.
+ * between {@link #startConfirmation} and {@link #applyConfirmation}. For step 4, it sends its own
+ * column-oriented requests to the peers. It passes only the lookups that are still unresolved to
+ * {@link #run}.
  *
  * <p>Not thread-safe.
  */
@@ -64,20 +65,20 @@ public final class PartitionLookups {
   }
 
   /**
-   * Checks the metadata of the given topics and then begins a request. If the check is required
-   * and fails for a topic, any query that selects all partitions of that topic fails with the same
+   * Checks the metadata of the given topics and then begins a request. If the check is required and
+   * fails for a topic, any query that selects all partitions of that topic fails with the same
    * error.
    */
   public static Uni<PartitionLookups> open(
       LogSource source, LookupOptions options, MetadataCheck check, Collection<String> topics) {
     if (options.localOnly() || !source.isFollower() || topics.isEmpty()) {
-      return Uni.createFrom().item(onCachedMetadata(source, options));
+      return Uni.createFrom().item(openWithCachedMetadata(source, options));
     }
     return source
         .checkTopics(topics, check, options.brokerWait())
         .map(
             failures -> {
-              PartitionLookups lookups = onCachedMetadata(source, options);
+              PartitionLookups lookups = openWithCachedMetadata(source, options);
               if (check.required()) {
                 lookups.reads.recordMetadataCheck(topics, check.maxAgeMs(), failures);
               }
@@ -89,10 +90,10 @@ public final class PartitionLookups {
    * Begins a request without a metadata check. Use it if the request lists its partitions
    * explicitly, or if its topics have just been checked.
    */
-  public static PartitionLookups onCachedMetadata(LogSource source, LookupOptions options) {
+  public static PartitionLookups openWithCachedMetadata(LogSource source, LookupOptions options) {
     return new PartitionLookups(
         new PartitionReads(
-            source, options.localOnly(), options.maxStalenessMs(), options.requestsIndexes()),
+            source, options.localOnly(), options.maxStalenessMs(), options.mayRequestIndexes()),
         options);
   }
 
@@ -117,7 +118,7 @@ public final class PartitionLookups {
    * budget, and their peer and broker requests are batched together.
    */
   public PartitionLookups forOtherSource(LogSource other) {
-    PartitionLookups otherLookups = onCachedMetadata(other, options);
+    PartitionLookups otherLookups = openWithCachedMetadata(other, options);
     otherLookups.views = views().forOtherSource(otherLookups.reads);
     return otherLookups;
   }
@@ -167,9 +168,9 @@ public final class PartitionLookups {
   }
 
   /**
-   * Starts step 2 (confirming the log end with the leader), unless it has already started. It covers
-   * the deferred partitions, which are those passed to {@link TopicReads#defer}. Does not block.
-   * Call {@link #applyConfirmation} once the returned future has completed.
+   * Starts step 2 (confirming the log end with the leader), unless it has already started. It
+   * covers the deferred partitions, which are those passed to {@link TopicReads#defer}. Does not
+   * block. Call {@link #applyConfirmation} once the returned future has completed.
    */
   public CompletableFuture<?> startConfirmation(BrokerWait wait) {
     return reads.confirmDeferred(wait);
@@ -191,7 +192,7 @@ public final class PartitionLookups {
   }
 
   private void requestIndexes() {
-    if (options.requestsIndexes()) {
+    if (options.mayRequestIndexes()) {
       views().requestIndexes();
     }
   }
@@ -225,7 +226,7 @@ public final class PartitionLookups {
 
     Uni<Void> confirm() {
       reads.ensureSnapshotTable(keys.size());
-      if (!reads.usesBrokers() || reads.hasConfirmed()) {
+      if (!reads.usesBrokers() || reads.isConfirmationComplete()) {
         return Uni.createFrom().voidItem();
       }
       for (K key : keys) {

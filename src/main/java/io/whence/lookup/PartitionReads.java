@@ -36,24 +36,24 @@ public final class PartitionReads {
 
   /**
    * Whether reading a topic counts as a use of its on-demand index, which keeps the index from
-   * being deleted as idle. See {@link LookupOptions#requestsIndexes}.
+   * being deleted as idle. See {@link LookupOptions#mayRequestIndexes}.
    */
   private final boolean requestsIndexes;
 
   private final Map<String, TopicReads> topics = new HashMap<>();
   private final Map<String, TopicInfo> topicInfos = new HashMap<>();
 
-  /** The topics whose metadata was required to be at most {@link #checkedAgeMs} old. */
+  /** The topics whose metadata was required to be at most {@link #maxMetadataAgeMs} old. */
   private Set<String> checkedTopics = Set.of();
 
-  private long checkedAgeMs;
+  private long maxMetadataAgeMs;
   private Map<String, WhenceException> metadataCheckFailures = Map.of();
 
   private @Nullable TopicReads lastTopic;
   private int deferredCount;
 
   /** Whether a partition was deferred without a provisional result. */
-  private boolean hasOutdatedPartitions;
+  private boolean hasDeferredPartitionWithoutResult;
 
   /** The confirmation that was started. It is reset to null when another partition is deferred. */
   private @Nullable CompletableFuture<Map<TopicPartition, WhenceException>> confirmation;
@@ -91,7 +91,7 @@ public final class PartitionReads {
    * Clears {@code table}, sizes it for {@code count} snapshots, and uses it for this request's
    * snapshots from now on. Snapshots that were taken earlier are discarded.
    */
-  public void useTable(SnapshotTable table, int count) {
+  public void useSnapshotTable(SnapshotTable table, int count) {
     table.reset(count);
     snapshots = table;
   }
@@ -99,7 +99,7 @@ public final class PartitionReads {
   /** Creates a snapshot table for {@code count} entries, unless the request already has one. */
   void ensureSnapshotTable(int count) {
     if (snapshots == null) {
-      useTable(new SnapshotTable(), count);
+      useSnapshotTable(new SnapshotTable(), count);
     }
   }
 
@@ -112,7 +112,7 @@ public final class PartitionReads {
   void recordMetadataCheck(
       Collection<String> topicNames, long maxAgeMs, Map<String, WhenceException> failures) {
     checkedTopics = Set.copyOf(topicNames);
-    checkedAgeMs = maxAgeMs;
+    maxMetadataAgeMs = maxAgeMs;
     metadataCheckFailures = failures;
   }
 
@@ -121,9 +121,9 @@ public final class PartitionReads {
   }
 
   /** Returns an upper bound for the age of a topic's metadata when the request arrived. */
-  long checkedAgeMs(String topic) {
+  long maxMetadataAgeMs(String topic) {
     return checkedTopics.contains(topic) && !metadataCheckFailures.containsKey(topic)
-        ? checkedAgeMs
+        ? maxMetadataAgeMs
         : Long.MAX_VALUE;
   }
 
@@ -209,7 +209,7 @@ public final class PartitionReads {
     }
   }
 
-  public boolean hasConfirmed() {
+  public boolean isConfirmationComplete() {
     return confirmationFailures != null;
   }
 
@@ -289,8 +289,8 @@ public final class PartitionReads {
     confirmation = null;
   }
 
-  void markHasOutdatedPartitions() {
-    hasOutdatedPartitions = true;
+  void onPartitionDeferredWithoutResult() {
+    hasDeferredPartitionWithoutResult = true;
   }
 
   /**
@@ -307,7 +307,7 @@ public final class PartitionReads {
 
   /** Returns whether every deferred partition has provisional results. */
   public boolean hasProvisionalResults() {
-    return !hasOutdatedPartitions;
+    return !hasDeferredPartitionWithoutResult;
   }
 
   /** Returns whether the confirmation has started for all deferred partitions. */

@@ -18,9 +18,9 @@ public interface PeerViews {
 
   /**
    * Returns a view of a peer's replica. A lookup in the view queues a request, and throws {@link
-   * io.whence.remote.ResponsePending} until {@link #exchange} has fetched the result.
-   * The peer checks that its replica has reached the leader's log end. Returns empty once it is
-   * known that no peer can serve the partition.
+   * io.whence.remote.ResponsePending} until {@link #exchange} has fetched the result. The peer
+   * checks that its replica has reached the leader's log end. Returns empty once it is known that
+   * no peer can serve the partition.
    */
   default Optional<LogView> view(
       PartitionReads reads, TopicPartition partition, IsolationLevel isolation) {
@@ -48,7 +48,7 @@ public interface PeerViews {
    * these snapshots so that the request's results are consistent. If a snapshot was lost, discards
    * all views and returns true, so that the caller can repeat its lookups with new views.
    */
-  default boolean resetIfSnapshotLost() {
+  default boolean discardViewsIfSnapshotLost() {
     return false;
   }
 

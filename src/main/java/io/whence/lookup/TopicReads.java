@@ -64,7 +64,7 @@ public final class TopicReads {
   public long partitionListAgeMs() {
     return logs == null
         ? PartitionLogs.NO_AGE
-        : Math.min(logs.partitionListAgeMs(), request.checkedAgeMs(name));
+        : Math.min(logs.partitionListAgeMs(), request.maxMetadataAgeMs(name));
   }
 
   /**
@@ -118,9 +118,9 @@ public final class TopicReads {
   }
 
   /**
-   * Returns the number of partitions that count towards the request's partition limit for one query. {@code
-   * requestedCount} is the number of partitions that the query names, or 0 if it queries the whole
-   * topic. An unknown topic counts as one partition.
+   * Returns the number of partitions that count towards the request's partition limit for one
+   * query. {@code requestedCount} is the number of partitions that the query names, or 0 if it
+   * queries the whole topic. An unknown topic counts as one partition.
    */
   public int queriedPartitionCount(int requestedCount) {
     if (requestedCount > 0) {
@@ -192,7 +192,7 @@ public final class TopicReads {
     boolean exists = defer(partition);
     if (exists) {
       Objects.requireNonNull(deferred).markOutdated(partition);
-      request.markHasOutdatedPartitions();
+      request.onPartitionDeferredWithoutResult();
     }
     return exists;
   }
@@ -321,7 +321,7 @@ public final class TopicReads {
    * If {@link #snapshot} rejects a partition's replica as too stale, returns the replica's last
    * snapshot anyway. Otherwise returns null.
    */
-  public @Nullable LogSnapshot expiredSnapshot(int partition) {
+  public @Nullable LogSnapshot snapshotIfTooStale(int partition) {
     if (partition >= count || !isLocal(partition)) {
       return null;
     }

@@ -1,8 +1,8 @@
 package io.whence.model;
 
 /**
- * The timestamp anomalies in a log. Only the locally stored records that a READ_UNCOMMITTED consumer
- * would receive are examined. Immutable.
+ * The timestamp anomalies in a log. Only the locally stored records that a READ_UNCOMMITTED
+ * consumer would receive are examined. Immutable.
  *
  * @param recordCount the number of such records
  * @param future records with a timestamp after the current time

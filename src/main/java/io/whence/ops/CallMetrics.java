@@ -162,7 +162,7 @@ public class CallMetrics implements CallListener {
   }
 
   @Override
-  public void onFault(String rpc) {
+  public void onInternalError(String rpc) {
     meters(rpc).recordInternalError();
   }
 

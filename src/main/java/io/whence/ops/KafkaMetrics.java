@@ -52,12 +52,12 @@ public class KafkaMetrics {
                 KafkaMetric.OLDEST_STALENESS_MS,
                 source,
                 health,
-                partitions -> msOrNaN(partitions.oldestMs())),
+                partitions -> msOrNaN(partitions.maxStalenessMs())),
             gauge(
                 KafkaMetric.OLDEST_STALENESS_SECONDS,
                 source,
                 health,
-                partitions -> msOrNaN(partitions.oldestMs()) / 1000),
+                partitions -> msOrNaN(partitions.maxStalenessMs()) / 1000),
             gauge(
                 KafkaMetric.OLDEST_COMPACTION_CHECK_MS,
                 source,

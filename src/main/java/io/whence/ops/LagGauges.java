@@ -24,9 +24,8 @@ import java.util.function.ToDoubleFunction;
 /**
  * Publishes one source's consumer lag as gauges, with a bounded number of series. Each group-topic
  * pair has its own series, which it keeps for as long as it exists. Pairs beyond the limit are
- * aggregated ("folded")
- * under the label value {@code _other}. Only one thread may update the gauges, but any thread may
- * scrape them or call {@link #close}.
+ * aggregated ("folded") under the label value {@code _other}. Only one thread may update the
+ * gauges, but any thread may scrape them or call {@link #close}.
  */
 public final class LagGauges implements AutoCloseable {
   private static final String OTHER = "_other";

@@ -67,7 +67,7 @@ public class PeerMetrics implements PeerListener {
   }
 
   @Override
-  public void onUnserved(String source, int partitions) {
+  public void onUnservedPartitions(String source, int partitions) {
     meters(source).unserved().increment(partitions);
   }
 

@@ -18,7 +18,7 @@ final class RpcMeters {
   private final DistributionSummary partitions;
   private final Counter overloads;
   private final Counter abandoned;
-  private final Counter faults;
+  private final Counter internalErrors;
   private final Map<String, Timer> calls = new ConcurrentHashMap<>();
   private final Map<String, Counter> lookups = new ConcurrentHashMap<>();
 
@@ -35,7 +35,7 @@ final class RpcMeters {
     partitions = CallMetric.PARTITIONS_PER_CALL.summary(registry, rpc);
     overloads = CallMetric.OVERLOADS.counter(registry, rpc);
     abandoned = CallMetric.ABANDONED_CALLS.counter(registry, rpc);
-    faults = CallMetric.FAULTS.counter(registry, rpc);
+    internalErrors = CallMetric.FAULTS.counter(registry, rpc);
   }
 
   void recordCompletedCall(String status, long nanos) {
@@ -90,6 +90,6 @@ final class RpcMeters {
   }
 
   void recordInternalError() {
-    faults.increment();
+    internalErrors.increment();
   }
 }

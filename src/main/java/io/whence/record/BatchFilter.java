@@ -83,7 +83,7 @@ public final class BatchFilter {
   }
 
   private static ByteBuffer finishHeader(ByteBuffer result, int recordCount) {
-    result.putInt(BatchFormat.LENGTH, result.limit() - BatchFormat.UNCOUNTED_BYTES);
+    result.putInt(BatchFormat.LENGTH, result.limit() - BatchFormat.LOG_OVERHEAD);
     result.putInt(BatchFormat.RECORD_COUNT, recordCount);
     result.putInt(BatchFormat.CRC, new RecordBatch().wrap(result, 0).computeCrc());
     return result;

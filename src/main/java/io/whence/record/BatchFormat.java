@@ -60,10 +60,10 @@ public final class BatchFormat {
    * The number of bytes that the length field does not count: the base offset and the length field
    * itself.
    */
-  public static final int UNCOUNTED_BYTES = PARTITION_LEADER_EPOCH;
+  public static final int LOG_OVERHEAD = PARTITION_LEADER_EPOCH;
 
   /** The length of an empty batch. */
-  public static final int MIN_LENGTH = RECORDS - UNCOUNTED_BYTES;
+  public static final int MIN_LENGTH = RECORDS - LOG_OVERHEAD;
 
   /** The only supported format version. */
   public static final byte MAGIC_V2 = 2;

@@ -266,7 +266,7 @@ public final class BatchStripper {
     int attributes = out.getShort(start + BatchFormat.ATTRIBUTES) & ~BatchFormat.CODEC_MASK;
     out.putShort(start + BatchFormat.ATTRIBUTES, (short) attributes);
     out.putLong(start + BatchFormat.BASE_OFFSET, baseOffset);
-    out.putInt(start + BatchFormat.LENGTH, size - start - BatchFormat.UNCOUNTED_BYTES);
+    out.putInt(start + BatchFormat.LENGTH, size - start - BatchFormat.LOG_OVERHEAD);
     out.putInt(start + BatchFormat.LAST_OFFSET_DELTA, Math.toIntExact(lastOffset - baseOffset));
     out.putInt(start + BatchFormat.RECORD_COUNT, recordCount);
     int shift = (int) (baseOffset - batch.baseOffset());

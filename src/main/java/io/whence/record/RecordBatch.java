@@ -69,7 +69,7 @@ public final class RecordBatch {
    * int.
    */
   public long sizeInBytes() {
-    return (long) length() + BatchFormat.UNCOUNTED_BYTES;
+    return (long) length() + BatchFormat.LOG_OVERHEAD;
   }
 
   /** Returns the leader epoch in which the batch was written; negative if unknown. */

@@ -144,7 +144,7 @@ public final class RecordBatchBuilder {
 
   private static ByteBuffer completeHeader(ByteBuffer batch, int attributes, int recordCount) {
     assignOffsets(batch, 0, NO_EPOCH);
-    batch.putInt(BatchFormat.LENGTH, batch.limit() - BatchFormat.UNCOUNTED_BYTES);
+    batch.putInt(BatchFormat.LENGTH, batch.limit() - BatchFormat.LOG_OVERHEAD);
     batch.put(BatchFormat.MAGIC, BatchFormat.MAGIC_V2);
     batch.putShort(BatchFormat.ATTRIBUTES, (short) attributes);
     batch.putInt(BatchFormat.LAST_OFFSET_DELTA, recordCount - 1);

@@ -19,8 +19,8 @@ public interface Brokers {
   long EARLIEST = -2;
 
   /**
-   * The special ListOffsets timestamp that requests the record with the largest timestamp. Brokers that do not support it return no
-   * offset.
+   * The special ListOffsets timestamp that requests the record with the largest timestamp. Brokers
+   * that do not support it return no offset.
    */
   long MAX_TIMESTAMP = -3;
 

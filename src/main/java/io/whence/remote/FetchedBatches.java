@@ -11,7 +11,8 @@ import java.util.List;
  * @param aborted the aborted transactions that overlap the batches; empty for {@code
  *     read_uncommitted}
  * @param batchBytesHint a hint for sizing the next fetch. The first batches of all partitions in
- *     the response are compared, and this is the size of the largest one, or 0 if the response had no records
+ *     the response are compared, and this is the size of the largest one, or 0 if the response had
+ *     no records
  */
 public record FetchedBatches(
     long fetchOffset,

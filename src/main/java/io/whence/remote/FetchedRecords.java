@@ -28,8 +28,8 @@ public final class FetchedRecords {
 
   /**
    * Returns the offset and timestamp of the record at {@code offset}, or empty if there is none.
-   * Control records and records of aborted transactions are not visible. The offset must be within the fetched
-   * batches, and must not be less than the offset passed to the previous call.
+   * Control records and records of aborted transactions are not visible. The offset must be within
+   * the fetched batches, and must not be less than the offset passed to the previous call.
    */
   public Optional<RecordStamp> recordAt(
       long offset, RecordCursor cursor, Cancellation cancellation) {

@@ -156,7 +156,8 @@ public final class RemoteLog {
 
   /**
    * Registers a scan that counts records, before the lookup requests it. The lookup will probably
-   * need the count later, and registering early lets the scan reuse the batches that are fetched for probes.
+   * need the count later, and registering early lets the scan reuse the batches that are fetched
+   * for probes.
    */
   void registerPassiveCountScan(long from, long to, TimeFilter filter) {
     Scan.Spec spec = spec(Scan.Purpose.COUNT, from, to, filter, Scan.Horizon.NONE);
@@ -303,8 +304,8 @@ public final class RemoteLog {
   }
 
   /**
-   * Passes fetched records to every scan that can use them. Returns false if the whole Fetch response
-   * was empty, for this partition and for all others.
+   * Passes fetched records to every scan that can use them. Returns false if the whole Fetch
+   * response was empty, for this partition and for all others.
    */
   boolean processFetchResponse(Scan scan, FetchedBatches fetched) {
     requireUnchangedLogStart(fetched);

@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the ListOffsets and Fetch requests that are sent to the brokers on behalf of one client request. A set of requests that are sent together is a <i>round</i>. The total number of
- * bytes that the client request may fetch is its <i>scan budget</i>.
+ * Schedules the ListOffsets and Fetch requests that are sent to the brokers on behalf of one client
+ * request. A set of requests that are sent together is a <i>round</i>. The total number of bytes
+ * that the client request may fetch is its <i>scan budget</i>.
  *
  * <p><i>Probes</i>, the short scans that locate a single record, run first because they determine
  * the offsets in the response. Scans that count records come next, and searches for late
- * (out-of-order) records come last. These last two kinds of scan continue only while their estimated size fits the remaining budget. Not thread-safe.
+ * (out-of-order) records come last. These last two kinds of scan continue only while their
+ * estimated size fits the remaining budget. Not thread-safe.
  */
 public final class RemoteReads {
   static final int MAX_ROUND_BYTES = 16 << 20;
@@ -78,7 +80,9 @@ public final class RemoteReads {
   }
 
   /**
-   * Opens a partition for reading from its leader. If the local index covers only the newer part of the log, {@code bounds} restricts reads to the older part. If {@code bounds} is null, the whole log can be read.
+   * Opens a partition for reading from its leader. If the local index covers only the newer part of
+   * the log, {@code bounds} restricts reads to the older part. If {@code bounds} is null, the whole
+   * log can be read.
    */
   public RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
     RemoteLog log = new RemoteLog(this, brokers, target, bounds);

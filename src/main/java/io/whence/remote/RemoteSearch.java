@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Searches a partition's log on its leader, through a {@link RemoteLog}. Only records that a
  * consumer would receive are considered. ListOffsets is used only to find where a scan can start,
  * and every returned record is verified by a fetch. A <i>late</i> record has an older timestamp
- * than a record before it. A {@link Bounded} result may be inexact, because a scan can stop early, for
- * example at its byte budget. Methods throw {@link ResponsePending} if they need a broker response.
- * Not thread-safe.
+ * than a record before it. A {@link Bounded} result may be inexact, because a scan can stop early,
+ * for example at its byte budget. Methods throw {@link ResponsePending} if they need a broker
+ * response. Not thread-safe.
  */
 public final class RemoteSearch {
   /** The error metadata key that is present if a scan stopped early. */
@@ -81,7 +81,7 @@ public final class RemoteSearch {
    * Returns whether the request's byte budget allows scans for optional results, such as record
    * counts.
    */
-  public boolean mayScan() {
+  public boolean allowsOptionalScans() {
     return log.limits().maxBytes().orElse(1) > 0;
   }
 

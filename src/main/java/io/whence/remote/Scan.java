@@ -10,9 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class Scan {
   /**
    * How many fetches a probe may send before they count against the limit on the bytes that one
-   * request may scan (its budget). A probe
-   * usually needs a single fetch. It needs more only to skip a long run of aborted records or
-   * transaction markers.
+   * request may scan (its budget). A probe usually needs a single fetch. It needs more only to skip
+   * a long run of aborted records or transaction markers.
    */
   private static final int BUDGET_EXEMPT_FETCHES = 3;
 

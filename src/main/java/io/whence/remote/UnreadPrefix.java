@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Summarizes the first part of a consumer group's backlog: the records from the group's committed
- * offset up to {@code endOffset}. Only records that a consumer would receive are
- * included. Immutable.
+ * offset up to {@code endOffset}. Only records that a consumer would receive are included.
+ * Immutable.
  *
  * @param first the first record in the range, or null if there is none
  * @param maxTimestampMs the largest timestamp in the range, or a negative value if no record has a

@@ -77,7 +77,7 @@ public final class UnreadSearch {
     }
     // Try to count even if the scan budget is zero, because the fetch that returned the first
     // record may already contain all records up to the log end.
-    if (prefix.endOffset() < end && (needsFirstRecord || search.mayScan())) {
+    if (prefix.endOffset() < end && (needsFirstRecord || search.allowsOptionalScans())) {
       prefix =
           prefix.extendedBy(log.scan(Scan.Purpose.COUNT, prefix.endOffset(), end, TimeFilter.ANY));
       store(from, prefix, cache);
@@ -139,7 +139,7 @@ public final class UnreadSearch {
     UnreadPrefix prefix = entry.get().prefix();
     RecordStamp first = prefix.first();
     if (!canDetectReplacedRecords()) {
-      return first != null && !search.mayScan() && isFoundByListOffsets(first)
+      return first != null && !search.allowsOptionalScans() && isFoundByListOffsets(first)
           ? UnreadPrefix.of(first)
           : UnreadPrefix.empty(from);
     }
@@ -150,7 +150,7 @@ public final class UnreadSearch {
     }
     // Compaction may have removed records, so at most the first record can be reused. A request
     // that counts the records does not reuse it, because it has to fetch the first batch anyway.
-    if (search.mayScan() || !view.mayCompact() || !isFoundByListOffsets(first)) {
+    if (search.allowsOptionalScans() || !view.mayCompact() || !isFoundByListOffsets(first)) {
       return UnreadPrefix.empty(from);
     }
     UnreadPrefix verified = UnreadPrefix.of(first);

@@ -45,7 +45,7 @@ public final class CombinedView implements LogView {
   private final Cancellation cancellation;
   private OptionalLong earliestIndexMissMs = OptionalLong.empty();
   private @Nullable UnreadSearch unreadSearch;
-  private boolean requiredMissingIndex;
+  private boolean wasLookupIncomplete;
 
   /**
    * Creates a view. At least one of {@code local} and {@code remote} must be non-null.
@@ -84,8 +84,8 @@ public final class CombinedView implements LogView {
    * Returns whether a lookup was left incomplete because offsets were not indexed. This happens for
    * a histogram over unindexed offsets, and for a broker scan that exceeds the scan budget.
    */
-  public boolean requiredMissingIndex() {
-    return requiredMissingIndex;
+  public boolean wasLookupIncomplete() {
+    return wasLookupIncomplete;
   }
 
   @Override
@@ -137,7 +137,7 @@ public final class CombinedView implements LogView {
             : RESOLVER.histogram(local, buckets, isolation, cancellation);
     if (local == null || result.unindexedBuckets() > 0) {
       recordIndexMiss(buckets.fromMs());
-      requiredMissingIndex = true;
+      wasLookupIncomplete = true;
     }
     return result;
   }
@@ -227,7 +227,7 @@ public final class CombinedView implements LogView {
     return new UnreadRecords(
         UnreadRecords.UNCOUNTED,
         first,
-        remote().mayScan() ? maxUnreadTimestampMs(search, from) : -1);
+        remote().allowsOptionalScans() ? maxUnreadTimestampMs(search, from) : -1);
   }
 
   /**
@@ -271,7 +271,7 @@ public final class CombinedView implements LogView {
           new CombinedSearch(
               remote(), local == null ? null : new IndexSearch(local, isolation, cancellation)));
     } catch (WhenceException e) {
-      requiredMissingIndex |= RemoteSearch.isIncomplete(e);
+      wasLookupIncomplete |= RemoteSearch.isIncomplete(e);
       throw e;
     }
   }

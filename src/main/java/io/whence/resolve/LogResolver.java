@@ -108,9 +108,9 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Finds future, missing and out-of-order timestamps in the locally stored part of the log, at READ_UNCOMMITTED.
-   * Only the parts of the log that contain such timestamps are read. A timestamp counts as a future
-   * timestamp if it is after {@code nowMs}.
+   * Finds future, missing and out-of-order timestamps in the locally stored part of the log, at
+   * READ_UNCOMMITTED. Only the parts of the log that contain such timestamps are read. A timestamp
+   * counts as a future timestamp if it is after {@code nowMs}.
    */
   public TimestampSurvey surveyTimestamps(LogSnapshot log, long nowMs, Cancellation cancellation) {
     IndexSearch search = new IndexSearch(log, IsolationLevel.READ_UNCOMMITTED, cancellation);
@@ -123,8 +123,9 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Counts the locally stored records in each time bucket. If older offsets are not indexed, the lookup still
-   * succeeds, and the buckets that may contain unindexed records are marked as incomplete.
+   * Counts the locally stored records in each time bucket. If older offsets are not indexed, the
+   * lookup still succeeds, and the buckets that may contain unindexed records are marked as
+   * incomplete.
    */
   public Histogram histogram(
       LogSnapshot log, TimeBuckets buckets, IsolationLevel isolation, Cancellation cancellation) {

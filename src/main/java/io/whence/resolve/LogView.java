@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request's view of a partition at one isolation level. A record is <i>visible</i> if a
  * consumer at that isolation level can read it. The <i>scan budget</i> limits how much data the
- * request may fetch from brokers for offsets that are not indexed locally. A {@link Bounded}
- * result may be inexact, because the scan can stop early, for example when it reaches that budget.
+ * request may fetch from brokers for offsets that are not indexed locally. A {@link Bounded} result
+ * may be inexact, because the scan can stop early, for example when it reaches that budget.
  *
  * <p>A method throws {@link io.whence.remote.ResponsePending} if it must wait for a broker or
  * another Whence node. Methods may read files. Not thread-safe.
@@ -47,8 +47,8 @@ public interface LogView {
   OffsetResolution resolveOffset(PartitionResolver resolver, long offset);
 
   /**
-   * Counts the indexed records in each time bucket. No records are fetched from the leader. If there is no local
-   * replica, only the log bounds are requested from the leader.
+   * Counts the indexed records in each time bucket. No records are fetched from the leader. If
+   * there is no local replica, only the log bounds are requested from the leader.
    */
   Histogram histogram(TimeBuckets buckets);
 

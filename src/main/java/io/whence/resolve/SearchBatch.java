@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the same {@link Position} in several logs together. The searches are interleaved so that
- * their CPU cache misses overlap. Each search uses a timeline, which is the in-memory time index of a
- * segment. This class handles only the common case,
- * where the match is found in memory and deleted, corrupt or unindexed records cannot affect the
- * result. {@link MemoryResolver} handles all other cases. Not thread-safe.
+ * their CPU cache misses overlap. Each search uses a timeline, which is the in-memory time index of
+ * a segment. This class handles only the common case, where the match is found in memory and
+ * deleted, corrupt or unindexed records cannot affect the result. {@link MemoryResolver} handles
+ * all other cases. Not thread-safe.
  */
 public final class SearchBatch {
   public static final int CAPACITY = TimelineBatch.CAPACITY;
@@ -32,7 +32,10 @@ public final class SearchBatch {
             && before.targetTimestampMs() < Long.MAX_VALUE);
   }
 
-  /** Sets the log to search at {@code index}, which must be less than {@link #CAPACITY}. Null logs are skipped. */
+  /**
+   * Sets the log to search at {@code index}, which must be less than {@link #CAPACITY}. Null logs
+   * are skipped.
+   */
   public void set(int index, @Nullable LogSnapshot log) {
     logs[index] = log;
   }

@@ -31,7 +31,7 @@ import io.whence.service.lookup.HistogramHandler;
 import io.whence.service.lookup.OffsetHandler;
 import io.whence.service.lookup.TimestampLookup;
 import io.whence.service.lookup.WindowHandler;
-import io.whence.service.lookup.Workspaces;
+import io.whence.service.lookup.WorkspacePool;
 import io.whence.service.peer.PeerMethod;
 import io.whence.service.peer.Peers;
 import io.whence.service.routing.SearchHandler;
@@ -161,7 +161,7 @@ public final class Operations {
       LagMonitors lagMonitors,
       InstantSource clock) {
     // All timestamp lookups share this pool of reusable buffers.
-    Workspaces workspaces = new Workspaces();
+    WorkspacePool workspaces = new WorkspacePool();
     peerRoutes =
         Stream.concat(lookupRoutes(resolver, watches, workspaces), otherPeerRoutes().stream())
             .toList();
@@ -239,7 +239,7 @@ public final class Operations {
   }
 
   private static Stream<PeerRoute> lookupRoutes(
-      PartitionResolver resolver, Watches watches, Workspaces workspaces) {
+      PartitionResolver resolver, Watches watches, WorkspacePool workspaces) {
     return Stream.of(
         new PeerRoute.Unary<>(
             PeerMethod.TIMESTAMPS,

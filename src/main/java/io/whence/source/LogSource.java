@@ -35,9 +35,9 @@ public interface LogSource {
   SourceKind kind();
 
   /**
-   * Returns the event-time setting, or empty if the index stores record timestamps. An event time is
-   * a time that is extracted from a record's key, value or header. Records from {@link #read} and {@link #scan} keep their
-   * record timestamp.
+   * Returns the event-time setting, or empty if the index stores record timestamps. An event time
+   * is a time that is extracted from a record's key, value or header. Records from {@link #read}
+   * and {@link #scan} keep their record timestamp.
    */
   default Optional<EventTimeSetting> eventTime() {
     return Optional.empty();
@@ -203,8 +203,7 @@ public interface LogSource {
 
   /**
    * Returns whether a requested backfill cannot proceed. A backfill downloads older records to
-   * extend the index. Listeners registered with {@link #watch} are notified when this
-   * becomes true.
+   * extend the index. Listeners registered with {@link #watch} are notified when this becomes true.
    */
   default boolean isBackfillBlocked(TopicPartition partition) {
     return false;
@@ -259,10 +258,10 @@ public interface LogSource {
 
   /**
    * Registers a listener that is called when new records arrive whose timestamps may be at or after
-   * {@code targetMs}. The listener is also
-   * called when the topic is deleted, a transaction completes or a replica recovers from a
-   * retriable error. While a replica has a non-retriable error, the listener is called
-   * periodically. Take the {@link #snapshot} after registering, so that no record is missed.
+   * {@code targetMs}. The listener is also called when the topic is deleted, a transaction
+   * completes or a replica recovers from a retriable error. While a replica has a non-retriable
+   * error, the listener is called periodically. Take the {@link #snapshot} after registering, so
+   * that no record is missed.
    *
    * @param targetMs the timestamp, in epoch milliseconds
    * @param onRecords runs on any thread, possibly before this returns, and must not block

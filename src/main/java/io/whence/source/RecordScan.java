@@ -8,8 +8,7 @@ import java.util.List;
 
 /**
  * Reads a list of offset ranges, and returns every record that is visible at the scan's isolation
- * level. Not
- * thread-safe.
+ * level. Not thread-safe.
  */
 public interface RecordScan extends AutoCloseable {
   /** The nonempty range {@code [startOffset, endOffset)} of a partition. */

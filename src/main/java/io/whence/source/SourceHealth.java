@@ -33,7 +33,7 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
    * @param serving the number of replicas that serve lookups, because they have caught up and are
    *     not too stale
    * @param failing the number of replicas whose fetches currently fail for a known reason
-   * @param oldestMs the longest time since any replica was last known to be in sync with its
+   * @param maxStalenessMs the longest time since any replica was last known to be in sync with its
    *     leader; negative if none has been in sync yet
    * @param compactionCheckAgeMs the longest time since any replica was checked for records that
    *     Kafka's log cleaner removed; negative if no partition has been checked. This value is an
@@ -44,11 +44,11 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
       int caughtUp,
       int serving,
       int failing,
-      long oldestMs,
+      long maxStalenessMs,
       long compactionCheckAgeMs) {
-    /** Returns {@link #oldestMs}, or empty if no replica has been in sync yet. */
+    /** Returns {@link #maxStalenessMs}, or empty if no replica has been in sync yet. */
     public OptionalLong oldestStalenessMs() {
-      return oldestMs < 0 ? OptionalLong.empty() : OptionalLong.of(oldestMs);
+      return maxStalenessMs < 0 ? OptionalLong.empty() : OptionalLong.of(maxStalenessMs);
     }
   }
 

@@ -33,7 +33,7 @@ public interface SourceWriter {
    * Checks that a topic accepts appends. Returns any settings that affect appends but are not
    * included in {@link TopicInfo#config}. This may wait for brokers.
    */
-  default Map<String, String> appendSettings(String topic) {
+  default Map<String, String> fetchAppendSettings(String topic) {
     return Map.of();
   }
 

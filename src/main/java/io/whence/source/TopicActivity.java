@@ -8,8 +8,8 @@ import java.util.OptionalLong;
  *
  * @param asOfMs the time of the measurement
  * @param maxTimestampMs the largest record timestamp, if it is known
- * @param recentOffsets the number of offsets between the first recent record (see {@link
- *     #RECENT}) and the log end
+ * @param recentOffsets the number of offsets between the first recent record (see {@link #RECENT})
+ *     and the log end
  * @param empty whether the log is empty
  */
 public record TopicActivity(

@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 
 /**
  * Parses epoch times, and rejects numbers that are probably not exact epoch times, such as the date
- * 20240309. If {@code allowUnusual} is true, digits that look like a date are accepted as epoch
- * milliseconds. Immutable.
+ * 20240309. If {@code allowDateLikeDigits} is true, digits that look like a date are accepted as
+ * epoch milliseconds. Immutable.
  */
-record EpochParser(Optional<EpochUnit> unit, boolean allowUnusual) {
+record EpochParser(Optional<EpochUnit> unit, boolean allowDateLikeDigits) {
   private static final Pattern NUMBER =
       Pattern.compile(
           "(?:CreateTime: ?|LogAppendTime: ?|@)?"
@@ -53,7 +53,7 @@ record EpochParser(Optional<EpochUnit> unit, boolean allowUnusual) {
       return Optional.of(
           new ParsedTime.Epoch(explicitUnit.get().instant(count), explicitUnit.get()));
     }
-    if (!allowUnusual && DATE_LIKE_DIGITS.matcher(whole).matches()) {
+    if (!allowDateLikeDigits && DATE_LIKE_DIGITS.matcher(whole).matches()) {
       throw new TimeFormatException(
           "looks like a calendar date, but digits are read as epoch time; write a date as"
               + " 2024-03-09T02:00",

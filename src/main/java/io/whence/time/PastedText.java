@@ -15,8 +15,8 @@ final class PastedText {
       Pattern.compile("(?:" + QUOTES + "|[ \\[(<])*(.*?)(?:" + QUOTES + "|[ \\])>,;.])*");
 
   /**
-   * Matches a time range such as {@code 14:00-15:00}. Timestamps with a negative UTC offset,
-   * such as {@code 14:00:00-05:00} or {@code 14:00 -0500}, do not match, because the offset follows
+   * Matches a time range such as {@code 14:00-15:00}. Timestamps with a negative UTC offset, such
+   * as {@code 14:00:00-05:00} or {@code 14:00 -0500}, do not match, because the offset follows
    * seconds or a space.
    */
   private static final Pattern RANGE =
@@ -31,8 +31,8 @@ final class PastedText {
   private PastedText() {}
 
   /**
-   * Returns the cleaned text. Because surrounding brackets are removed, a trailing time zone such as
-   * {@code [Asia/Shanghai]} or {@code (CET)} loses its closing bracket.
+   * Returns the cleaned text. Because surrounding brackets are removed, a trailing time zone such
+   * as {@code [Asia/Shanghai]} or {@code (CET)} loses its closing bracket.
    */
   static String clean(String text) {
     if (text.length() > MAX_CHARACTERS) {

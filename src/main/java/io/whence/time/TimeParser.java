@@ -15,13 +15,13 @@ import java.util.regex.Pattern;
  *
  * @param zone the zone for times that do not specify one
  * @param unit the unit of epoch times
- * @param allowUnusual whether to read digits as epoch milliseconds even if they look like a
+ * @param allowDateLikeDigits whether to read digits as epoch milliseconds even if they look like a
  *     calendar date
  * @param now the current time, against which {@code yesterday}, {@code today} and times such as
  *     {@code in 1h} are resolved
  */
 public record TimeParser(
-    Optional<ZoneId> zone, Optional<EpochUnit> unit, boolean allowUnusual, Instant now) {
+    Optional<ZoneId> zone, Optional<EpochUnit> unit, boolean allowDateLikeDigits, Instant now) {
   private static final Pattern FUTURE = Pattern.compile("(?i)(?:(?:now(?:\\(\\))? ?)?\\+|in )(.+)");
   private static final Pattern PAST_MARKER =
       Pattern.compile("(?i)^(?:(?:now(?:\\(\\))? ?)?-|last |past )|ago$");
@@ -35,7 +35,7 @@ public record TimeParser(
     String cleaned = PastedText.clean(text);
     PastedText.rejectRange(text, cleaned);
     try {
-      return new EpochParser(unit, allowUnusual)
+      return new EpochParser(unit, allowDateLikeDigits)
           .parse(cleaned)
           .or(() -> parseRelative(cleaned))
           .orElseGet(() -> new CalendarParser(zone, now).parse(cleaned));

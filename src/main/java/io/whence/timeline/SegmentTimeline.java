@@ -467,7 +467,7 @@ public final class SegmentTimeline {
   }
 
   /** Returns the same records in one packed part. */
-  public SegmentTimeline compacted() {
+  public SegmentTimeline packedIntoOnePart() {
     if (parts.length == 1 && tail.count() == 0) {
       return this;
     }

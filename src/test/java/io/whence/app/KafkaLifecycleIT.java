@@ -226,7 +226,7 @@ class KafkaLifecycleIT {
     awaitState(State.STALE);
     assertThat(source.health().reason()).isNotEmpty();
     awaitState(State.NOT_SERVING);
-    assertThat(source.health().partitions().oldestMs()).isGreaterThan(15_000);
+    assertThat(source.health().partitions().maxStalenessMs()).isGreaterThan(15_000);
     assertThat(source.health().reason()).isNotEmpty();
     await()
         .atMost(TIMEOUT)

@@ -285,7 +285,7 @@ public final class MapGroupOffsets implements GroupOffsets {
       return stored.isEmpty() || stale;
     } else if (expected instanceof Expected.Offset offset) {
       return stored.filter(s -> s.nextOffset() == offset.offset()).isPresent();
-    } else if (expected instanceof Expected.Change change) {
+    } else if (expected instanceof Expected.UnchangedSince change) {
       return stored.filter(s -> s.isSameChange(change.committed())).isPresent();
     }
     return true;

@@ -80,7 +80,7 @@ record RandomCommits(
     return switch (random.nextInt(8)) {
       case 0 -> Expected.NOTHING;
       case 1 -> new Expected.Offset(known.map(CommittedOffset::nextOffset).orElse(0L));
-      case 2 -> known.<Expected>map(Expected.Change::new).orElse(Expected.NOTHING);
+      case 2 -> known.<Expected>map(Expected.UnchangedSince::new).orElse(Expected.NOTHING);
       default -> Expected.ANYTHING;
     };
   }

@@ -139,7 +139,7 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
     if (entry.partition().partition() >= partitions) {
       return "UNKNOWN_PARTITION";
     }
-    boolean reset = entry.expected() instanceof Expected.Change;
+    boolean reset = entry.expected() instanceof Expected.UnchangedSince;
     if (!reset && stored.isPresent() && entry.writerEpoch() < stored.get().highestWriterEpoch()) {
       return "FENCED";
     }
@@ -159,7 +159,7 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
     if (expected instanceof Expected.Offset wanted) {
       return offset(stored) == wanted.offset();
     }
-    if (expected instanceof Expected.Change wanted) {
+    if (expected instanceof Expected.UnchangedSince wanted) {
       return stored.isPresent()
           && stored.get().nextOffset() == wanted.committed().nextOffset()
           && stored.get().changePosition() == wanted.committed().changePosition()

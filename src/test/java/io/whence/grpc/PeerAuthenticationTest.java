@@ -87,7 +87,7 @@ class PeerAuthenticationTest {
               "",
               "secret-root",
               "e30.e30.",
-              caller.a.self().tokenHash(),
+              caller.a.self().keyFingerprint(),
               forAnotherNode,
               unsigned + ".",
               unsigned + forAnotherNode.substring(forAnotherNode.lastIndexOf('.')),
@@ -180,7 +180,7 @@ class PeerAuthenticationTest {
               "n1",
               "127.0.0.1:" + nonMemberServer.getPort(),
               "",
-              cluster.node(1).a.self().tokenHash());
+              cluster.node(1).a.self().keyFingerprint());
 
       assertThatThrownBy(() -> ping(cluster.node(0), moved))
           .hasMessageContaining(

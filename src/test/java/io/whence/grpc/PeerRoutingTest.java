@@ -172,7 +172,7 @@ class PeerRoutingTest {
               LookupOptions options =
                   new LookupOptions(
                       isolation, ScanLimits.DEFAULT, PeerReplicas.oneRound(entry.peers), wait);
-              return PartitionLookups.onCachedMetadata(entry.a, options)
+              return PartitionLookups.openWithCachedMetadata(entry.a, options)
                   .run(
                       List.of(FIRST),
                       FreshnessRule.<TopicPartition, R>never(),

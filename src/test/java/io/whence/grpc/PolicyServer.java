@@ -210,7 +210,7 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
   }
 
   @Override
-  public void onFault(String rpc) {
+  public void onInternalError(String rpc) {
     internalErrors.incrementAndGet();
   }
 

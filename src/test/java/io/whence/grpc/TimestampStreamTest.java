@@ -55,7 +55,7 @@ class TimestampStreamTest {
           () -> new OpenSources(new SourceCatalog(List.of(logs)), Map.of()),
           new CallListener() {
             @Override
-            public void onFault(String rpc) {
+            public void onInternalError(String rpc) {
               events.add("fault");
             }
 

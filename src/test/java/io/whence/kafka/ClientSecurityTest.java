@@ -56,7 +56,8 @@ class ClientSecurityTest {
   }
 
   @Test
-  void javaAndLibrdkafkaKeysBothSet_keepsJavaKeysAndReportsLibrdkafkaKeysAsUnknown() throws IOException {
+  void javaAndLibrdkafkaKeysBothSet_keepsJavaKeysAndReportsLibrdkafkaKeysAsUnknown()
+      throws IOException {
     Map<String, Object> settings =
         normalize(
             "security.protocol=SASL_SSL",

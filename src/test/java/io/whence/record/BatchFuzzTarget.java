@@ -39,7 +39,7 @@ public final class BatchFuzzTarget implements FuzzTarget {
     }
     ByteBuffer bytes =
         ByteBuffer.wrap(input.clone())
-            .putInt(BatchFormat.LENGTH, input.length - BatchFormat.UNCOUNTED_BYTES)
+            .putInt(BatchFormat.LENGTH, input.length - BatchFormat.LOG_OVERHEAD)
             .putInt(BatchFormat.CRC, FuzzTarget.crc(input, BatchFormat.ATTRIBUTES, input.length));
     RecordBatch batch = new RecordBatch().wrap(bytes, 0);
     if (BatchValidator.fault(batch, input.length, -1).isPresent()) {

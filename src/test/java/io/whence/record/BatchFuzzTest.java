@@ -53,7 +53,7 @@ class BatchFuzzTest {
   private static void writePlausibleHeader(byte[] bytes, Random random) {
     ByteBuffer.wrap(bytes)
         .putLong(BatchFormat.BASE_OFFSET, random.nextInt(1_000))
-        .putInt(BatchFormat.LENGTH, bytes.length - BatchFormat.UNCOUNTED_BYTES)
+        .putInt(BatchFormat.LENGTH, bytes.length - BatchFormat.LOG_OVERHEAD)
         .put(BatchFormat.MAGIC, BatchFormat.MAGIC_V2)
         .putShort(BatchFormat.ATTRIBUTES, (short) random.nextInt(5))
         .putInt(BatchFormat.LAST_OFFSET_DELTA, random.nextInt(1_000))
@@ -86,7 +86,7 @@ class BatchFuzzTest {
       corrupted = Arrays.copyOf(corrupted, random.nextInt(corrupted.length));
       if (corrupted.length >= BatchFormat.RECORDS && random.nextBoolean()) {
         ByteBuffer.wrap(corrupted)
-            .putInt(BatchFormat.LENGTH, corrupted.length - BatchFormat.UNCOUNTED_BYTES);
+            .putInt(BatchFormat.LENGTH, corrupted.length - BatchFormat.LOG_OVERHEAD);
       }
     }
     return corrupted;

@@ -263,7 +263,7 @@ class RecordCursorTest {
       buffer.put((byte) recordByte);
     }
     return buffer
-        .putInt(BatchFormat.LENGTH, buffer.limit() - BatchFormat.UNCOUNTED_BYTES)
+        .putInt(BatchFormat.LENGTH, buffer.limit() - BatchFormat.LOG_OVERHEAD)
         .putInt(BatchFormat.RECORD_COUNT, 1)
         .array();
   }

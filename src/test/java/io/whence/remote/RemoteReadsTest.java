@@ -242,7 +242,7 @@ class RemoteReadsTest {
         wait -> {
           LookupOptions options =
               new LookupOptions(LEVEL, ScanLimits.DEFAULT, PeerViews.NONE, wait);
-          return PartitionLookups.onCachedMetadata(source, options)
+          return PartitionLookups.openWithCachedMetadata(source, options)
               .run(
                   IntStream.range(0, count).boxed().toList(),
                   i -> ALL.get(0),

@@ -74,7 +74,7 @@ public final class ViewOracle {
     return BrokerWait.block(
         Cancellation.NONE,
         wait -> {
-          return PartitionLookups.onCachedMetadata(
+          return PartitionLookups.openWithCachedMetadata(
                   source, new LookupOptions(isolation, limits, WITHOUT_INDEXING, wait))
               .run(
                   partitions,

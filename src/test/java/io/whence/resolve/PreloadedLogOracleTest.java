@@ -184,11 +184,11 @@ class PreloadedLogOracleTest {
       log.append(ByteBuffer.wrap(batch), new LeaderOffsets(0, nextOffset, stable));
     }
     log.applyLeaderOffsets(new LeaderOffsets(start, nextOffset, stable));
-    log.raiseStart(start);
+    log.advanceLogStartOffset(start);
     if (restart != Restart.NONE) {
       log = restart(log, replica, restart, segmentBytes);
       log.applyLeaderOffsets(new LeaderOffsets(start, nextOffset, stable));
-      log.raiseStart(start);
+      log.advanceLogStartOffset(start);
       preload(log);
     }
     LogSnapshot snapshot = log.snapshot();

@@ -240,7 +240,7 @@ final class ReplicationSimulation {
   private void raiseStart() throws IOException {
     long offset = between(startOffset, endOffset + random.nextInt(2));
     step = "raise start to " + offset;
-    log.raiseStart(offset);
+    log.advanceLogStartOffset(offset);
     if (offset > endOffset) {
       expectEmptyLogAt(offset);
     } else {

@@ -175,7 +175,7 @@ class OperationsTest {
     metrics.onPartitions("ResolveTimestamp", 1);
     metrics.onOverload("ResolveTimestamp");
     metrics.onAbandoned("ResolveTimestamp");
-    metrics.onFault("ResolveTimestamp");
+    metrics.onInternalError("ResolveTimestamp");
     logMetrics.flushed(PARTITION, 1, 1);
     logMetrics.rolled(PARTITION, 0);
     logMetrics.trimmed(PARTITION, 1, "trim");

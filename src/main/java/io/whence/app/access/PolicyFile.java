@@ -31,7 +31,8 @@ final class PolicyFile implements Supplier<Authenticator> {
     this.current = current;
   }
 
-  static PolicyFile load(Path path, InstantSource clock, Executor tokenVerificationExecutor) throws IOException {
+  static PolicyFile load(Path path, InstantSource clock, Executor tokenVerificationExecutor)
+      throws IOException {
     byte[] contents = PolicyParser.read(path);
     return new PolicyFile(
         path, contents, new Authenticator(parse(contents, path), clock, tokenVerificationExecutor));

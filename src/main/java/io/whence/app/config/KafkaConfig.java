@@ -86,9 +86,9 @@ public interface KafkaConfig {
   MemorySize maxBackfill();
 
   /**
-   * Fetch rate limit in bytes per second, such as {@code 20M}; at least 64K. Replica
-   * catch-up, backfill and compaction checks share the limit. Default: no limit for catch-up, and
-   * 32M for backfill and compaction checks (8M with {@code start=on-demand}).
+   * Fetch rate limit in bytes per second, such as {@code 20M}; at least 64K. Replica catch-up,
+   * backfill and compaction checks share the limit. Default: no limit for catch-up, and 32M for
+   * backfill and compaction checks (8M with {@code start=on-demand}).
    */
   Optional<MemorySize> bandwidth();
 

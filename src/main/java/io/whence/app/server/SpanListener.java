@@ -55,7 +55,7 @@ final class SpanListener implements CallListener {
   }
 
   @Override
-  public void onFault(String rpc) {
-    listener.onFault(rpc);
+  public void onInternalError(String rpc) {
+    listener.onInternalError(rpc);
   }
 }

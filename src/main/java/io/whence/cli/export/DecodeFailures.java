@@ -10,8 +10,8 @@ final class DecodeFailures {
   private String firstFailure = "";
 
   /**
-   * Returns the error from decoding the record's value or key, or an empty string if neither failed.
-   * If both failed, returns the value's error.
+   * Returns the error from decoding the record's value or key, or an empty string if neither
+   * failed. If both failed, returns the value's error.
    */
   static String errorMessage(ReadRecord record) {
     String value = record.getDecodedValue().getError();

@@ -70,14 +70,14 @@ final class DecodeOptions {
     }
     Client client = server.connect();
     try {
-      if (client.local().isEmpty() && registry != null) {
+      if (client.localChannel().isEmpty() && registry != null) {
         throw new BadInputException(
             "--schema-registry",
             "--schema-registry requires --bootstrap-server or --dir; omit it to use the registry in"
                 + " the server's configuration");
       }
-      if ((decode || eventTimeNeedsDecoding) && client.local().isPresent()) {
-        boolean configured = client.local().get().useRegistry(Optional.ofNullable(registry));
+      if ((decode || eventTimeNeedsDecoding) && client.localChannel().isPresent()) {
+        boolean configured = client.localChannel().get().useRegistry(Optional.ofNullable(registry));
         if (decode && !configured) {
           throw new BadInputException(
               "--decode", "--decode needs a registry; add --schema-registry URL");

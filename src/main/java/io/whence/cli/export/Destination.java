@@ -62,7 +62,7 @@ final class Destination implements AutoCloseable {
     this.options = options;
     this.output = output;
     cluster =
-        client.local().isPresent()
+        client.localChannel().isPresent()
             ? "brokers " + options.brokers(output)
             : "source " + topic.getSource();
     compression = options.compression();
@@ -83,7 +83,7 @@ final class Destination implements AutoCloseable {
   static Destination open(
       Client client, String source, DestinationOptions options, OutputOptions output) {
     try {
-      client.local().ifPresent(LocalChannel::allowAppends);
+      client.localChannel().ifPresent(LocalChannel::allowAppends);
       DescribeTopicRequest request =
           TopicSummaries.request(source, options.topic).setCheckWritable(true).build();
       Destination destination =

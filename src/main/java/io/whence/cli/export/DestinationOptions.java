@@ -109,7 +109,7 @@ final class DestinationOptions {
       throw new BadInputException(
           "--to-command-config", "--to-command-config requires --to-bootstrap-server");
     }
-    if (source != null && (bootstrap != null || inputClient.local().isPresent())) {
+    if (source != null && (bootstrap != null || inputClient.localChannel().isPresent())) {
       throw new BadInputException(
           "--to-source",
           "--to-source applies only when writing through a Whence server; remove it, and specify"

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Reads the input of {@code whence replay} from a file written by {@code whence export}. The records
- * are numbered from 0, like the offsets of one partition.
+ * Reads the input of {@code whence replay} from a file written by {@code whence export}. The
+ * records are numbered from 0, like the offsets of one partition.
  *
  * <p>The input is read twice: once to validate the records and once to send them. It is therefore
  * first copied to a temporary file, which allows the input to be a pipe and ensures that both
@@ -88,7 +88,9 @@ final class FileInput implements ReplayInput {
     ReplayFile file = parse();
     Set<String> topics = new TreeSet<>();
     long count = 0;
-    for (Optional<ReplayRecord> record = file.next(); record.isPresent(); record = file.next(), count++) {
+    for (Optional<ReplayRecord> record = file.next();
+        record.isPresent();
+        record = file.next(), count++) {
       if (destination.requiresEqualPartitionCounts()
           && !file.topic().isEmpty()
           && topics.add(file.topic())) {

@@ -42,8 +42,8 @@ import picocli.CommandLine.Option;
         "%nThe table shortens keys and values. Use --format jsonl, csv or raw for whole records.")
 @Formats({Format.jsonl, Format.raw, Format.csv})
 public final class ReadCommand implements Callable<Integer> {
-  private static final int KEY_COLUMNS = 20;
-  private static final int VALUE_COLUMNS = 60;
+  private static final int MAX_KEY_WIDTH = 20;
+  private static final int MAX_VALUE_WIDTH = 60;
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
@@ -223,11 +223,11 @@ public final class ReadCommand implements Callable<Integer> {
     }
     cells.add(
         record.hasKey()
-            ? contents(key, style.ofKey(key), record.getDecodedKey(), KEY_COLUMNS)
+            ? contents(key, style.ofKey(key), record.getDecodedKey(), MAX_KEY_WIDTH)
             : Cells.none());
     cells.add(
         record.hasValue()
-            ? contents(value, style.of(value), record.getDecodedValue(), VALUE_COLUMNS)
+            ? contents(value, style.of(value), record.getDecodedValue(), MAX_VALUE_WIDTH)
             : Cells.none());
     cells.add(record.getHeadersCount() == 0 ? "" : record.getHeadersCount());
     return cells.toArray();

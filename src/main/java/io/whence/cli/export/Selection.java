@@ -130,7 +130,7 @@ final class Selection {
               .setTo(window.to()));
     }
     ExportPlan plan = new ExportPlanner(client, request.build(), search).plan();
-    if (window.computed()) {
+    if (window.hasRelativeBound()) {
       window.describe(plan.fromMs, plan.toMs, times.display()).ifPresent(output()::warn);
     }
     plan.trimRanges(partition -> startOffset(), toOffset);
@@ -166,8 +166,8 @@ final class Selection {
   }
 
   /**
-   * Sends a trial export request for a single offset, so that the server rejects an invalid {@code --event-time}
-   * before the command prints how much data it will read.
+   * Sends a trial export request for a single offset, so that the server rejects an invalid {@code
+   * --event-time} before the command prints how much data it will read.
    */
   private void validateEventTime(Client client, ExportRecordsRequest request, ExportPlan plan)
       throws IOException, InterruptedException {

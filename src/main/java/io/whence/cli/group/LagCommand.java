@@ -244,11 +244,13 @@ public final class LagCommand implements Callable<Integer> {
             .setIncludeMembers(showsAllFields())
             .build();
     if (listsAllGroups()) {
-      return client -> LagReport.forAllGroups(client, requestTemplate, selectedPartitions, filter, order);
+      return client ->
+          LagReport.forAllGroups(client, requestTemplate, selectedPartitions, filter, order);
     }
     return states != null || members
         ? client ->
-            LagReport.forGroupIdsWithMembers(client, requestTemplate, groupIds, selectedPartitions, filter)
+            LagReport.forGroupIdsWithMembers(
+                client, requestTemplate, groupIds, selectedPartitions, filter)
         : client -> LagReport.forGroupIds(client, requestTemplate, groupIds, selectedPartitions);
   }
 
@@ -352,7 +354,8 @@ public final class LagCommand implements Callable<Integer> {
           (filtered ? "no group matches" : "no group has committed offsets")
               + (selectedPartitions.isEmpty()
                   ? ""
-                  : " in " + DisplayText.printable(PartitionSet.of(selectedPartitions).toString())));
+                  : " in "
+                      + DisplayText.printable(PartitionSet.of(selectedPartitions).toString())));
     } else if (isSummary()) {
       table.printSums(report, isolation.label());
     } else {

@@ -77,7 +77,7 @@ public final class OffsetsCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
-  @Mixin private UserConfirmation consent = new UserConfirmation();
+  @Mixin private UserConfirmation confirmation = new UserConfirmation();
   @Mixin private TopicOptions selection = new TopicOptions();
 
   @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "Consumer group ID.")
@@ -199,7 +199,7 @@ public final class OffsetsCommand implements Callable<Integer> {
     String group = groups.get(0);
     String offsetsDescription =
         topics.isEmpty() ? "all offsets" : "the offsets in " + PartitionSet.of(topics);
-    consent.requireConfirmation(
+    confirmation.requireConfirmation(
         "This deletes " + offsetsDescription + " of group '" + group + "'", output);
     try (Client client = server.connect()) {
       try {

@@ -487,7 +487,7 @@ public final class ResetCommand implements Callable<Integer> {
               .setWriter(writer.name());
       fallbacks.addDecisionsTo(plan, request);
       ApplyResetResponse applied =
-          new PlanApplication(client, SLEEP).apply(plan.getGroup(), request.build());
+          new RetryingPlanApplier(client, SLEEP).apply(plan.getGroup(), request.build());
       GroupWarnings.printNewWarnings(plan, applied, output);
       if (printsTable()) {
         table.print(applied);

@@ -19,8 +19,9 @@ import java.util.function.BiPredicate;
 
 /**
  * The rows of the {@code --from-file} CSV file that a group offset reset uses. Each row has a
- * group, a partition and an offset. If the tool that wrote the file found no record at the requested
- * reset position, it substituted another offset, which is called a fallback offset. Immutable.
+ * group, a partition and an offset. If the tool that wrote the file found no record at the
+ * requested reset position, it substituted another offset, which is called a fallback offset.
+ * Immutable.
  */
 record ResetFile(OffsetsCsv csv) {
 

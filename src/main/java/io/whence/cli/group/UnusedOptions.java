@@ -35,8 +35,8 @@ record UnusedOptions(OutputOptions output) {
 
   /**
    * Warns if --writer was given for a Kafka source. The option names the author of an offset
-   * commit, which Kafka does not store. Call this method after the commit or reset, so that a failure of
-   * the ListTopics request that it sends cannot prevent the offset change.
+   * commit, which Kafka does not store. Call this method after the commit or reset, so that a
+   * failure of the ListTopics request that it sends cannot prevent the offset change.
    */
   void checkWriter(Client client, String source) {
     if (!isGiven("--writer")) {

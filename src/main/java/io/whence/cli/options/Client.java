@@ -65,7 +65,7 @@ public final class Client implements AutoCloseable {
   }
 
   /** Returns the in-process channel, or empty if the client is connected to a server. */
-  public Optional<LocalChannel> local() {
+  public Optional<LocalChannel> localChannel() {
     return channel instanceof LocalChannel local ? Optional.of(local) : Optional.empty();
   }
 

@@ -64,7 +64,8 @@ public final class QueryOptions implements ConditionalOptions {
     List<TopicPattern> patterns = new ArrayList<>();
     for (TopicPartitions selection : topics.parseTopics(arguments)) {
       if (TopicPattern.isPattern(selection.getTopic())) {
-        patterns.add(TopicPattern.of("--topic", selection.getTopic(), selection.getPartitionsList()));
+        patterns.add(
+            TopicPattern.of("--topic", selection.getTopic(), selection.getPartitionsList()));
       } else {
         selections.add(selection);
       }

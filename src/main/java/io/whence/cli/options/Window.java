@@ -12,10 +12,15 @@ import java.util.Optional;
  * @param allowUnusualTime whether the server should accept epoch milliseconds that look like
  *     another unit
  * @param notes explanations of how any ambiguous arguments were interpreted
- * @param computed whether the start or end is computed from the current time or from {@code --for}
+ * @param hasRelativeBound whether the start or end is computed from the current time or from {@code
+ *     --for}
  */
 public record Window(
-    TimePoint from, TimePoint to, boolean allowUnusualTime, List<String> notes, boolean computed) {
+    TimePoint from,
+    TimePoint to,
+    boolean allowUnusualTime,
+    List<String> notes,
+    boolean hasRelativeBound) {
   /**
    * The window start for {@code --from earliest}. It includes every record that has a timestamp.
    */
@@ -44,6 +49,8 @@ public record Window(
    * times.
    */
   public Optional<String> describe(long fromMs, long toMs, TimeDisplay display) {
-    return computed ? Optional.of("window: " + display.window(fromMs, toMs)) : Optional.empty();
+    return hasRelativeBound
+        ? Optional.of("window: " + display.window(fromMs, toMs))
+        : Optional.empty();
   }
 }

@@ -169,7 +169,7 @@ public final class OutputOptions {
    * Warns that retention may have deleted matching records. The warning is omitted for table and
    * JSON output, which include this information in each result.
    */
-  public void warnOfRetention(PartitionSet affectedPartitions) {
+  public void warnAboutDeletedRecords(PartitionSet affectedPartitions) {
     if (!isTable() && !json() && !affectedPartitions.isEmpty()) {
       warn("retention may have deleted matching records in " + affectedPartitions);
     }

@@ -20,7 +20,9 @@ public final class PartitionSet {
     PartitionSet set = new PartitionSet();
     selections.forEach(
         selection ->
-            selection.getPartitionsList().forEach(partition -> set.add(selection.getTopic(), partition)));
+            selection
+                .getPartitionsList()
+                .forEach(partition -> set.add(selection.getTopic(), partition)));
     selections.stream()
         .filter(selection -> selection.getPartitionsCount() == 0)
         .forEach(selection -> set.topics.put(selection.getTopic(), new TreeSet<>()));

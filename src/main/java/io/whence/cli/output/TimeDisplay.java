@@ -9,7 +9,8 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
 /**
- * Formats times in one zone. A formatted date and time includes the UTC offset, so that it can be pasted into a command. Immutable.
+ * Formats times in one zone. A formatted date and time includes the UTC offset, so that it can be
+ * pasted into a command. Immutable.
  */
 public record TimeDisplay(ZoneId zone) {
   private static final DateTimeFormatter RFC_3339 =

@@ -69,7 +69,8 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   private LocalChannel(LocalSource source, Map<String, String> clientSettings, Duration timeout) {
     this.clientSettings = clientSettings;
     this.timeout = timeout;
-    CallErrors.onLateFailure(failure -> System.err.println("whence: " + FailureText.of(failure)));
+    CallErrors.setLateFailureHandler(
+        failure -> System.err.println("whence: " + FailureText.of(failure)));
     Clock clock = Clock.systemUTC();
     LogResolver resolver = new LogResolver();
     sources = new SourceOpener(source, threads);

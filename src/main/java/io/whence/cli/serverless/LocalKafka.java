@@ -40,7 +40,7 @@ final class LocalKafka implements LocalSource {
   /** Long enough to be effectively unlimited for a CLI command. */
   private static final Duration UNLIMITED = Duration.ofDays(1);
 
-  private static final long PROBE_AFTER_MS = 1000;
+  private static final long CONNECTION_PROBE_DELAY_MS = 1000;
   private static final int MAX_REQUEST_IDS = 100;
   private static final long SMALL_HEAP_BYTES = 640L << 20;
 
@@ -184,7 +184,7 @@ final class LocalKafka implements LocalSource {
     }
 
     void await(KafkaSource opened) throws InterruptedException {
-      if (!finished.await(PROBE_AFTER_MS, TimeUnit.MILLISECONDS)) {
+      if (!finished.await(CONNECTION_PROBE_DELAY_MS, TimeUnit.MILLISECONDS)) {
         Optional<BrokerUnreachableException> failure = diagnose(false);
         // The client may have succeeded meanwhile, or reported a more specific error.
         if (failure.isPresent() && finished.getCount() > 0) {

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the Kafka cluster or log directories that a command accesses without a Whence server. Only
  * the topics named in the command's requests are opened, so that other topics are not scanned or
- * described. Only one thread may open and close the source, but any
- * thread may call {@link #get}.
+ * described. Only one thread may open and close the source, but any thread may call {@link #get}.
  */
 final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
   private final LocalSource source;

@@ -49,7 +49,8 @@ public final class CommitCodec {
     long previousOffset = in.readLong();
     long currentOffset = in.readLong();
     boolean failed = OUTCOMES[outcome] == CommitOutcome.FAILED;
-    return new CommitResult(OUTCOMES[outcome], previousOffset, currentOffset, failed ? readFailure(in) : null);
+    return new CommitResult(
+        OUTCOMES[outcome], previousOffset, currentOffset, failed ? readFailure(in) : null);
   }
 
   private static ErrorReason reason(BytesReader in) {
@@ -162,7 +163,7 @@ public final class CommitCodec {
   private static void writeExpected(Expected expected, BytesWriter out) {
     if (expected instanceof Expected.Offset offset) {
       out.writeByte(1).writeLong(offset.offset());
-    } else if (expected instanceof Expected.Change change) {
+    } else if (expected instanceof Expected.UnchangedSince change) {
       writeOffset(change.committed(), out.writeByte(2));
     } else {
       out.writeByte(expected instanceof Expected.Nothing ? 3 : 0);
@@ -174,7 +175,7 @@ public final class CommitCodec {
     return switch (kind) {
       case 0 -> Expected.ANYTHING;
       case 1 -> new Expected.Offset(in.readLong());
-      case 2 -> new Expected.Change(readOffset(in));
+      case 2 -> new Expected.UnchangedSince(readOffset(in));
       case 3 -> Expected.NOTHING;
       default -> throw in.malformed("an expected-offset type from 0 to 3", Byte.toString(kind));
     };

@@ -20,8 +20,8 @@ public final class OffsetsReplay {
   private final GroupsBuilder builder = new GroupsBuilder();
 
   /**
-   * A listener that is called for each record that stores the response to a commit request. Whence writes these
-   * records so that it can deduplicate retried requests.
+   * A listener that is called for each record that stores the response to a commit request. Whence
+   * writes these records so that it can deduplicate retried requests.
    */
   @FunctionalInterface
   public interface StoredResponseListener {

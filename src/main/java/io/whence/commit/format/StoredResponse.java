@@ -25,8 +25,8 @@ import java.util.List;
 public record StoredResponse(long fingerprint, List<CommitResult> results) {
   private static final int VERSION = 0;
   private static final int RESULT_BYTES = 17;
-  private static final int FIXED_BYTES = 14;
-  private static final int ENTRY_BYTES = 64;
+  private static final int HEADER_BYTES = 14;
+  private static final int ESTIMATED_ENTRY_BYTES = 64;
 
   public StoredResponse {
     results = List.copyOf(results);
@@ -34,7 +34,7 @@ public record StoredResponse(long fingerprint, List<CommitResult> results) {
 
   public byte[] toBytes() {
     BytesWriter out =
-        new BytesWriter(FIXED_BYTES + RESULT_BYTES * results.size())
+        new BytesWriter(HEADER_BYTES + RESULT_BYTES * results.size())
             .writeShort(VERSION)
             .writeLong(fingerprint)
             .writeInt(results.size());
@@ -60,7 +60,8 @@ public record StoredResponse(long fingerprint, List<CommitResult> results) {
   /** Returns a hash of the request's contents that is stable across processes. */
   public static long fingerprintOf(CommitRequest request) {
     BytesWriter out =
-        new BytesWriter(ENTRY_BYTES * request.entries().size()).writeByte(request.atomic() ? 1 : 0);
+        new BytesWriter(ESTIMATED_ENTRY_BYTES * request.entries().size())
+            .writeByte(request.atomic() ? 1 : 0);
     request.entries().forEach(entry -> write(entry, out));
     return RequestKey.hash(out.toBytes()).high();
   }
@@ -81,7 +82,7 @@ public record StoredResponse(long fingerprint, List<CommitResult> results) {
   private static void write(Expected expected, BytesWriter out) {
     if (expected instanceof Expected.Offset offset) {
       out.writeByte(1).writeLong(offset.offset());
-    } else if (expected instanceof Expected.Change change) {
+    } else if (expected instanceof Expected.UnchangedSince change) {
       out.writeByte(2)
           .writeLong(change.committed().nextOffset())
           .writeLong(change.committed().changePosition());

@@ -52,7 +52,7 @@ final class CommitExecutor {
     if (request.dryRun()) {
       return false;
     }
-    return context.results().isPresent()
+    return context.clusterResultStore().isPresent()
         ? request.isGuarded() || !request.requestId().isEmpty()
         : request.isGuarded() && transactions.isAvailable();
   }
@@ -163,7 +163,7 @@ final class CommitExecutor {
       }
       return toClientErrors(commits.get(0).request().group(), rejected);
     } catch (KafkaException e) {
-      if (context.results().isPresent()) {
+      if (context.clusterResultStore().isPresent()) {
         throw transactions.transactionsRequiredError(e);
       }
       transactions.recordRejection(e);

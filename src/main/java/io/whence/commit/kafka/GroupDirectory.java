@@ -43,9 +43,9 @@ final class GroupDirectory {
 
   private final ReconnectingAdmin admin;
   private final GroupFailures failures;
-  private final OffsetsLeaders leaders;
+  private final OffsetsTopicLeaderCheck leaders;
 
-  GroupDirectory(ReconnectingAdmin admin, GroupFailures failures, OffsetsLeaders leaders) {
+  GroupDirectory(ReconnectingAdmin admin, GroupFailures failures, OffsetsTopicLeaderCheck leaders) {
     this.admin = admin;
     this.failures = failures;
     this.leaders = leaders;
@@ -104,7 +104,7 @@ final class GroupDirectory {
               return new GroupReadResult(groups, errors);
             })
         .onFailure(KafkaException.class)
-        .transform(failures::ofCluster);
+        .transform(failures::toClusterError);
   }
 
   /**
@@ -127,7 +127,7 @@ final class GroupDirectory {
       PendingListing listing, Predicate<GroupListing> filter, List<WhenceException> errors) {
     leaders.failure(listing.offsetsTopic()).ifPresent(errors::add);
     AdminFutures.result(listing.groups().errors())
-        .forEach(error -> errors.add(failures.ofCluster(error)));
+        .forEach(error -> errors.add(failures.toClusterError(error)));
     return AdminFutures.result(listing.groups().valid()).stream().filter(filter).toList();
   }
 

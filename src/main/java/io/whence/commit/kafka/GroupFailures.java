@@ -73,7 +73,7 @@ final class GroupFailures {
         partition.partition());
   }
 
-  WhenceException ofCluster(Throwable failure) {
+  WhenceException toClusterError(Throwable failure) {
     return of(failure, "the cluster", "source", source);
   }
 

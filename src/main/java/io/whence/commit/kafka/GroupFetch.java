@@ -94,7 +94,7 @@ final class GroupFetch {
             pending ->
                 pending.isEmpty() || stableDeadline.isExpired()
                     ? Uni.createFrom().item(this)
-                    : wait.pause(Duration.ofNanos(OffsetReads.PAUSE_NANOS))
+                    : wait.pause(Duration.ofNanos(OffsetReads.RETRY_PAUSE_NANOS))
                         .chain(() -> fetch(pending, deadline, stableDeadline)));
   }
 

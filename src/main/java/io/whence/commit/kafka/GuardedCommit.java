@@ -28,11 +28,11 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits a consumer group's offsets with compare-and-set semantics. Each attempt reads the committed offsets,
- * checks the guards (preconditions such as an expected offset), and writes the new offsets in a
- * transaction. It then reads the committed offsets again, and commits the transaction only if they
- * have not changed. The second read detects concurrent non-transactional commits, and the producer
- * epoch fences other Whence servers.
+ * Commits a consumer group's offsets with compare-and-set semantics. Each attempt reads the
+ * committed offsets, checks the guards (preconditions such as an expected offset), and writes the
+ * new offsets in a transaction. It then reads the committed offsets again, and commits the
+ * transaction only if they have not changed. The second read detects concurrent non-transactional
+ * commits, and the producer epoch fences other Whence servers.
  *
  * <p>Invariant: each commit takes effect at most once, and only if the committed offsets did not
  * change between the first read and the transactional write. docs/group-offsets.md lists the race
@@ -97,7 +97,7 @@ final class GuardedCommit {
       }
       return rejectedPartitions;
     } catch (RuntimeException e) {
-      throw failureOf(e);
+      throw translateException(e);
     }
   }
 
@@ -106,11 +106,11 @@ final class GuardedCommit {
   }
 
   private void attempt(Optional<Group> prefetched) {
-    ResultStore.Session store = context.results().map(this::deduplicate).orElse(null);
-    if (commits.isEmpty() || (context.results().isPresent() && store == null)) {
+    ResultStore.Session store = context.clusterResultStore().map(this::deduplicate).orElse(null);
+    if (commits.isEmpty() || (context.clusterResultStore().isPresent() && store == null)) {
       return;
     }
-    Group before = prefetched.or(this::readStable).orElse(null);
+    Group before = prefetched.or(this::readStableOffsets).orElse(null);
     if (before == null) {
       return;
     }
@@ -120,7 +120,7 @@ final class GuardedCommit {
       return;
     }
     inDoubtWrites = null;
-    CommitDecision combined = checkGuards(before);
+    CommitDecision combined = checkPreconditions(before);
     if (combined.isEmpty() && store == null) {
       completeCommits();
     } else if (!producer.isInitialized()) {
@@ -132,8 +132,8 @@ final class GuardedCommit {
 
   /**
    * Completes every commit whose result an earlier attempt has already saved in the {@link
-   * ResultStore}, so that it is not applied twice. Returns the opened store session, or null
-   * if the attempt must restart.
+   * ResultStore}, so that it is not applied twice. Returns the opened store session, or null if the
+   * attempt must restart.
    */
   private ResultStore.@Nullable Session deduplicate(ResultStore results) {
     ResultStore.Session store =
@@ -156,7 +156,7 @@ final class GuardedCommit {
     return store;
   }
 
-  private Optional<Group> readStable() {
+  private Optional<Group> readStableOffsets() {
     List<TopicPartition> partitions = partitions(commits);
     AtomicReference<TopicPartition> blockedPartition = new AtomicReference<>();
     return awaitTransaction(
@@ -178,7 +178,7 @@ final class GuardedCommit {
    */
   private <T> Optional<T> awaitTransaction(Supplier<Optional<T>> read, Supplier<String> subject) {
     Deadline fenceAt = deadline.within(FENCE_AFTER);
-    Backoff backoff = Backoff.forMarkers();
+    Backoff backoff = Backoff.forTransactionMarkers();
     boolean fencedOthers = false;
     while (true) {
       Optional<T> value = read.get();
@@ -204,12 +204,12 @@ final class GuardedCommit {
   }
 
   /** Checks each commit's guards against the offsets that result from the preceding commits. */
-  private CommitDecision checkGuards(Group before) {
+  private CommitDecision checkPreconditions(Group before) {
     decisions.clear();
     long nowMs = context.clock().millis();
     for (PendingCommit commit : commits) {
       decisions.add(
-          commit.checkGuards(
+          commit.checkPreconditions(
               decisions.isEmpty() ? before : decisions.get(decisions.size() - 1).groupAfterWrites(),
               nowMs));
     }
@@ -218,8 +218,8 @@ final class GuardedCommit {
 
   /**
    * Infers from the committed offsets whether a transaction with a lost response succeeded. If any
-   * write is conditional on an expected offset, the outcome stays unknown: another client may have made the same
-   * change, and only one of the two clients may receive a success response.
+   * write is conditional on an expected offset, the outcome stays unknown: another client may have
+   * made the same change, and only one of the two clients may receive a success response.
    */
   private void inferOutcome(CommitDecision unresolved, Group current) {
     boolean hasExpectedOffset =
@@ -363,7 +363,7 @@ final class GuardedCommit {
         || failure instanceof InvalidTxnStateException;
   }
 
-  private RuntimeException failureOf(RuntimeException failure) {
+  private RuntimeException translateException(RuntimeException failure) {
     if (inDoubtWrites != null) {
       return context.failures().commitOutcomeUnknown(failure, group);
     }

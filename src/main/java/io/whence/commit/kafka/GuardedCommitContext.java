@@ -9,8 +9,8 @@ import java.util.Optional;
  * commit) against one Kafka cluster.
  *
  * @param source the source name, for messages
- * @param results stores the result of each commit in Kafka, so that any node can recognize a retried request;
- *     present only when Whence runs as a cluster
+ * @param clusterResultStore stores the result of each commit in Kafka, so that any node can
+ *     recognize a retried request; present only when Whence runs as a cluster
  */
 record GuardedCommitContext(
     String source,
@@ -19,4 +19,4 @@ record GuardedCommitContext(
     GroupMembers members,
     GroupFailures failures,
     InstantSource clock,
-    Optional<ResultStore> results) {}
+    Optional<ResultStore> clusterResultStore) {}

@@ -56,8 +56,9 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>The coordinator does not report an offset's commit time, topic ID, committing client or expiry
  * time, so the returned offsets lack these fields. To deduplicate retries, the result of a commit
- * that has a request ID is cached in memory, or, when Whence runs as a cluster, in a Kafka topic that all nodes share (the state
- * topic). In that mode, guarded commits never fall back to non-transactional commits.
+ * that has a request ID is cached in memory, or, when Whence runs as a cluster, in a Kafka topic
+ * that all nodes share (the state topic). In that mode, guarded commits never fall back to
+ * non-transactional commits.
  *
  * <p>Thread-safe. Methods without a {@link BrokerWait} may block on the brokers, so do not call
  * them on an event loop.
@@ -94,7 +95,9 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
     directory =
         new GroupDirectory(
-            readAdmin, failures, new OffsetsLeaders(readAdmin, failures, options.source()));
+            readAdmin,
+            failures,
+            new OffsetsTopicLeaderCheck(readAdmin, failures, options.source()));
     client = new ProtocolClient(clients, ClientSettings.commits(options), options.requestTimeout());
     OffsetRequests requests = new OffsetRequests(client);
     state = cluster.map(sharing -> stateTopic(options, sharing, commitAdmin, client));
@@ -281,8 +284,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Reads the matching groups in batches, with one request per batch to each coordinator. An unreachable
-   * coordinator fails only its own groups.
+   * Reads the matching groups in batches, with one request per batch to each coordinator. An
+   * unreachable coordinator fails only its own groups.
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if the groups cannot be listed
    */

@@ -35,7 +35,7 @@ final class OffsetReads {
   static final Duration OPEN_TRANSACTION_WAIT = Duration.ofMillis(250);
 
   /** The pause before retrying a read that found an open transaction. */
-  static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** A placeholder group state. Reading the real membership would need a separate, slow request. */
   private static final GroupState UNKNOWN_MEMBERS =
@@ -84,7 +84,7 @@ final class OffsetReads {
   Group readStableOrLatest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     Deadline stableDeadline = deadline.within(OPEN_TRANSACTION_WAIT);
     StableOffsetsResult read = readStable(group, partitions, deadline);
-    Backoff backoff = Backoff.forMarkers();
+    Backoff backoff = Backoff.forTransactionMarkers();
     while (!read.isStable() && !stableDeadline.isExpired()) {
       backoff.pause(stableDeadline);
       read = readStable(group, partitions, deadline);

@@ -104,7 +104,7 @@ final class PendingCommit {
    * Checks the commit's preconditions, such as expected offsets. The returned decision has a result
    * for every entry, including the entries that an earlier call already completed.
    */
-  CommitDecision checkGuards(Group before, long nowMs) {
+  CommitDecision checkPreconditions(Group before, long nowMs) {
     if (earlierResults.isEmpty()) {
       return CommitDecision.of(request(), prechecks, before, nowMs);
     }

@@ -210,14 +210,14 @@ final class RequestIdCache {
       if (attemptResults != null) {
         return lastResults.isEmpty()
             ? List.copyOf(attemptResults)
-            : replacingRetriable(attemptResults.iterator()::next);
+            : replaceRetriableResults(attemptResults.iterator()::next);
       }
       return failure instanceof WhenceException cause
-          ? replacingRetriable(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, cause))
+          ? replaceRetriableResults(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, cause))
           : List.of();
     }
 
-    private List<CommitResult> replacingRetriable(Supplier<CommitResult> replacement) {
+    private List<CommitResult> replaceRetriableResults(Supplier<CommitResult> replacement) {
       return lastResults.stream()
           .map(previous -> previous.isRetriable() ? replacement.get() : previous)
           .toList();

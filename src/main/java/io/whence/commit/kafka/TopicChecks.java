@@ -68,8 +68,9 @@ final class TopicChecks {
    *
    * @param prechecks for each entry, in order, either its topic ID and log bounds or the error that
    *     rejects it
-   * @param committed the group's committed offsets, read with {@code require_stable}; present only if cached topic descriptions were
-   *     used, because the offsets are then fetched together with the log bounds
+   * @param committed the group's committed offsets, read with {@code require_stable}; present only
+   *     if cached topic descriptions were used, because the offsets are then fetched together with
+   *     the log bounds
    */
   record TopicCheckResult(List<EntryPrecheck> prechecks, Optional<Group> committed) {}
 
@@ -250,7 +251,7 @@ final class TopicChecks {
   private EntryPrecheck precheck(CommitEntry entry, TopicDescription topic) {
     TopicPartition partition = entry.partition();
     try {
-      requirePartition(entry, topic);
+      requireCommittablePartition(entry, topic);
       TopicId id = TopicIds.of(topic);
       CommitRules.check(entry, id, Integer.MAX_VALUE);
       requireMetadataLength(entry);
@@ -285,7 +286,7 @@ final class TopicChecks {
     }
   }
 
-  private void requirePartition(CommitEntry entry, TopicDescription topic) {
+  private void requireCommittablePartition(CommitEntry entry, TopicDescription topic) {
     TopicPartition partition = entry.partition();
     if (partition.partition() >= topic.partitions().size()) {
       throw WhenceException.of(

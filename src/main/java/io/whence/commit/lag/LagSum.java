@@ -26,7 +26,10 @@ public final class LagSum {
   private long uncommittedBacklog;
   private @Nullable LagForecast forecast;
 
-  /** Adds a partition's lag and its forecast of whether the group will catch up. {@code assigned} is true if the partition is assigned to a member of the group. */
+  /**
+   * Adds a partition's lag and its forecast of whether the group will catch up. {@code assigned} is
+   * true if the partition is assigned to a member of the group.
+   */
   public void add(PartitionLag lag, LagForecast partitionForecast, boolean assigned) {
     add(lag);
     if (lag.status().isKnown() || lag.status() == LagStatus.FAILED) {

@@ -37,7 +37,8 @@ import java.util.function.UnaryOperator;
  * the smallest timestamp of all unread records, not the timestamp of the next record.
  *
  * <p>Invariant: no unread record precedes the translated offset. If this cannot be proven, the
- * result is marked as a fallback: a best-effort offset that the client must accept explicitly. Immutable.
+ * result is marked as a fallback: a best-effort offset that the client must accept explicitly.
+ * Immutable.
  */
 final class GroupOffsetTranslator {
 
@@ -91,7 +92,7 @@ final class GroupOffsetTranslator {
    * @throws WhenceException {@code PARTITION_COUNT_CHANGED} if the partition counts differ, or the
    *     error from reading the origin
    */
-  TargetOffset find(TopicPartition mirror, LogView mirrorLog) {
+  TargetOffset translatePartition(TopicPartition mirror, LogView mirrorLog) {
     TopicPartition partition = toOriginPartition.apply(mirror);
     Optional<CommittedOffset> committed = group.offset(mirror);
     if (committed.isEmpty()) {

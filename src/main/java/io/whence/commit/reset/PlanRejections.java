@@ -53,7 +53,7 @@ final class PlanRejections {
               state,
               planned,
               "the planned offset "
-                  + Objects.requireNonNull(planned.planned()).offset()
+                  + Objects.requireNonNull(planned.target()).offset()
                   + " is no longer within the log");
       case PARTITION_COUNT_CHANGED -> withMessageSuffix(failure, " as planned" + remedy(state));
       default -> failure;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param start the partition, with its topic ID and committed offset at planning time
  * @param bounds the log start and end offsets; null if the log was not read
- * @param planned the offset to commit; null for {@code SKIP} and {@code FAILED}
+ * @param target the offset to commit; null for {@code SKIP} and {@code FAILED}
  * @param effect how many records the reset skips or replays; null if no offset is planned or the
  *     group had no committed offset
  * @param reason a human-readable explanation
@@ -25,7 +25,7 @@ public record PlannedReset(
     PreResetState start,
     PlanOutcome outcome,
     @Nullable LogBounds bounds,
-    @Nullable PlannedOffset planned,
+    @Nullable PlannedOffset target,
     @Nullable ResetEffect effect,
     String reason,
     List<String> warnings,
@@ -33,9 +33,9 @@ public record PlannedReset(
 
   public PlannedReset {
     boolean hasNoTarget = outcome == PlanOutcome.SKIP || outcome == PlanOutcome.FAILED;
-    if (hasNoTarget != (planned == null) || (outcome == PlanOutcome.FAILED) != (error != null)) {
+    if (hasNoTarget != (target == null) || (outcome == PlanOutcome.FAILED) != (error != null)) {
       throw new IllegalArgumentException(
-          outcome + " with planned offset " + planned + " and error " + error);
+          outcome + " with planned offset " + target + " and error " + error);
     }
     warnings = List.copyOf(warnings);
   }
@@ -65,7 +65,7 @@ public record PlannedReset(
    */
   public OptionalLong timeDistanceMs() {
     RecordStamp from = effect == null ? null : effect.nextUnread();
-    RecordStamp to = planned == null ? null : planned.record();
+    RecordStamp to = target == null ? null : target.record();
     return from != null && to != null && from.hasTimestamp() && to.hasTimestamp()
         ? OptionalLong.of(to.timestampMs() - from.timestampMs())
         : OptionalLong.empty();

@@ -154,7 +154,7 @@ public final class ResetApplier {
     PreResetState preResetState = planned.start();
     Optional<CommittedOffset> before = preResetState.committed();
     boolean offsetChanges = isChange(planned);
-    PlannedOffset target = Objects.requireNonNull(planned.planned());
+    PlannedOffset target = Objects.requireNonNull(planned.target());
     return new CommitEntry(
         planned.partition(),
         target.offset(),
@@ -162,7 +162,7 @@ public final class ResetApplier {
             ? target.leaderEpoch()
             : before.map(CommittedOffset::storedLeaderEpoch).orElse(NO_EPOCH),
         offsetChanges ? "" : before.map(CommittedOffset::metadata).orElse(""),
-        before.<Expected>map(Expected.Change::new).orElse(Expected.NOTHING),
+        before.<Expected>map(Expected.UnchangedSince::new).orElse(Expected.NOTHING),
         // Reuse the writer epoch (a fencing token) of the commit that is being replaced, so that
         // the reset is rejected if a client with a newer epoch has committed since.
         before.map(CommittedOffset::highestWriterEpoch).orElse(NO_WRITER_EPOCH),
@@ -206,7 +206,7 @@ public final class ResetApplier {
       CommitResult result = results.get(i);
       boolean onlyConflicts =
           result.failure().stream().allMatch(f -> f.reason() == ErrorReason.CONFLICT);
-      PlannedOffset target = Objects.requireNonNull(included.get(i).planned());
+      PlannedOffset target = Objects.requireNonNull(included.get(i).target());
       if (!onlyConflicts || !result.offsetNow().equals(OptionalLong.of(target.offset()))) {
         return false;
       }
@@ -218,7 +218,7 @@ public final class ResetApplier {
     List<AppliedReset> applied = new ArrayList<>(included.size());
     for (PlannedReset planned : included) {
       if (isChange(planned)) {
-        long plannedOffset = Objects.requireNonNull(planned.planned()).offset();
+        long plannedOffset = Objects.requireNonNull(planned.target()).offset();
         // Report the planned offset if the committed offset has since been deleted or cannot be
         // read.
         long after =

@@ -55,7 +55,10 @@ public final class ResetPlanner {
     LookupOptions options = new LookupOptions(request.isolation(), limits, peers, wait);
     Supplier<Uni<List<PlannedReset>>> attempt =
         () ->
-            attempt(request, PartitionLookups.onCachedMetadata(source, options), exceptionHandler);
+            attempt(
+                request,
+                PartitionLookups.openWithCachedMetadata(source, options),
+                exceptionHandler);
     Uni<List<PlannedReset>> plans = attempt.get();
     // If another Whence node fails during planning, start again. Continuing on another replica
     // would mix data from different log snapshots.
@@ -63,7 +66,9 @@ public final class ResetPlanner {
       plans =
           plans.chain(
               planned ->
-                  peers.resetIfSnapshotLost() ? attempt.get() : Uni.createFrom().item(planned));
+                  peers.discardViewsIfSnapshotLost()
+                      ? attempt.get()
+                      : Uni.createFrom().item(planned));
     }
     return plans;
   }
@@ -88,7 +93,9 @@ public final class ResetPlanner {
               // contains every record that has been mirrored into the target logs.
               return GroupOffsetTranslator.open(
                       request, source, sourceGroup, lookups.forOtherSource(sourceGroup.source()))
-                  .chain(translator -> planAll(request, lookups, logs::of, translator, exceptionHandler));
+                  .chain(
+                      translator ->
+                          planAll(request, lookups, logs::of, translator, exceptionHandler));
             });
   }
 

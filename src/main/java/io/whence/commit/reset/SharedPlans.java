@@ -9,8 +9,8 @@ import org.jboss.logging.Logger;
 
 /**
  * Stores offset reset plans in the shared state of a Whence cluster and looks them up there, so
- * that a plan created on one node can be applied on another. A standalone server has no
- * shared state and uses only its local plans. Each RPC creates its own instance. Immutable.
+ * that a plan created on one node can be applied on another. A standalone server has no shared
+ * state and uses only its local plans. Each RPC creates its own instance. Immutable.
  *
  * @param brokerWait lets the RPC wait for broker responses without blocking a thread
  */

@@ -56,7 +56,7 @@ public record StoredPlan(ResetPlan plan, Optional<List<AppliedReset>> applied) {
     out.writeNullable(reset.start().topicId(), CommitCodec::writeTopicId)
         .writeNullable(reset.start().storedOffset(), CommitCodec::writeOffset)
         .writeCompactString(reset.outcome().name())
-        .writeNullable(reset.planned(), StoredPlan::writeTarget)
+        .writeNullable(reset.target(), StoredPlan::writeTarget)
         .writeCompactString(reset.reason())
         .writeNullable(reset.error(), CommitCodec::writeFailure);
   }

@@ -50,7 +50,7 @@ final class TargetFinder {
     } else if (target instanceof ResetTarget.Offsets perPartition) {
       return offsetFromMap(perPartition.offsets(), state.partition(), bounds);
     } else if (translator != null) {
-      return translator.find(state.partition(), log);
+      return translator.translatePartition(state.partition(), log);
     }
     throw new IllegalStateException("unknown target type: " + target);
   }

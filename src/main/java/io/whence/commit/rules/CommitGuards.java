@@ -47,8 +47,8 @@ final class CommitGuards {
   }
 
   /**
-   * Fences outdated clients. A client may supply a writer epoch with its commit, after which commits
-   * with a lower epoch, or with none, are rejected.
+   * Fences outdated clients. A client may supply a writer epoch with its commit, after which
+   * commits with a lower epoch, or with none, are rejected.
    */
   private static @Nullable WhenceException checkWriterEpoch(
       CommitEntry entry, Optional<CommittedOffset> current) {
@@ -77,10 +77,11 @@ final class CommitGuards {
 
   /**
    * Returns whether the entry belongs to an offset reset. A reset is exempt from the writer epoch
-   * check, because it identifies the exact commit that it replaces and therefore cannot overwrite a newer commit.
+   * check, because it identifies the exact commit that it replaces and therefore cannot overwrite a
+   * newer commit.
    */
   private static boolean isReset(CommitEntry entry) {
-    return entry.expected() instanceof Expected.Change;
+    return entry.expected() instanceof Expected.UnchangedSince;
   }
 
   private static @Nullable WhenceException conflict(
@@ -96,7 +97,7 @@ final class CommitGuards {
       boolean matches = current.isPresent() && current.get().nextOffset() == offset.offset();
       return matches ? null : conflict(entry, Long.toString(offset.offset()), current);
     }
-    CommittedOffset expectedCommit = ((Expected.Change) expected).committed();
+    CommittedOffset expectedCommit = ((Expected.UnchangedSince) expected).committed();
     boolean matches = current.isPresent() && current.get().isSameChange(expectedCommit);
     return matches
         ? null

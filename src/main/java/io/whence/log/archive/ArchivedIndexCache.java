@@ -133,7 +133,9 @@ final class ArchivedIndexCache {
 
   /**
    * Applies the memory budget to a segment that is not cached. Its block index stays in memory, but
-   * its timeline is kept only if it fits into the budget. Otherwise, a smaller timeline that supports only timestamp lookups is kept, if that fits. A dropped timeline cannot be loaded later, because it has no file.
+   * its timeline is kept only if it fits into the budget. Otherwise, a smaller timeline that
+   * supports only timestamp lookups is kept, if that fits. A dropped timeline cannot be loaded
+   * later, because it has no file.
    */
   SegmentView applyMemoryBudget(SegmentView view) {
     return tryReserveAtStartup(view.slot().sizeInBytes())

@@ -39,6 +39,7 @@ public final class ArchivedLog {
   private final ArchivedIndexCache cache;
   private final MissingSegments missingSegments;
   private final List<SegmentView> segments = new ArrayList<>();
+
   /** The corrupt, missing or unsupported offset ranges found so far. */
   private final List<Damage> damages = new ArrayList<>();
 
@@ -78,7 +79,7 @@ public final class ArchivedLog {
 
   private Loaded load() throws IOException {
     TreeMap<Long, Path> files = ArchivedSegments.list(directory, ArchivedScan::nextOffset);
-    long recoverFrom = files.isEmpty() ? 0 : recoverFrom(files);
+    long recoverFrom = files.isEmpty() ? 0 : recoveryStartOffset(files);
     for (Map.Entry<Long, Path> file : files.entrySet()) {
       if (truncatedByRecovery) {
         warnings.add(file.getValue() + ": ignored because it is after the recovered log end");
@@ -98,7 +99,7 @@ public final class ArchivedLog {
    * Returns the base offset from which a broker would run recovery, or {@link Long#MAX_VALUE} after
    * a clean shutdown.
    */
-  private long recoverFrom(NavigableMap<Long, Path> files) {
+  private long recoveryStartOffset(NavigableMap<Long, Path> files) {
     if (options.cleanShutdown()) {
       return Long.MAX_VALUE;
     }
@@ -145,7 +146,7 @@ public final class ArchivedLog {
   }
 
   private static Optional<SegmentTimeline> compactedTimeline(SegmentScanner.Result result) {
-    return result.timeline().map(SegmentTimeline::compacted);
+    return result.timeline().map(SegmentTimeline::packedIntoOnePart);
   }
 
   /**
@@ -252,7 +253,7 @@ public final class ArchivedLog {
     AbortedTransactions transactions =
         AbortedTransactions.of(
             segments.stream().map(SegmentView::index).toList(),
-            ProducerSnapshots.openBefore(directory, firstOffset, logEndOffset),
+            ProducerSnapshots.transactionsOpenBefore(directory, firstOffset, logEndOffset),
             damages);
     List<Damage> allDamages = new ArrayList<>(damages);
     allDamages.addAll(truncations);

@@ -25,7 +25,7 @@ final class ProducerSnapshots {
    * @param logEndOffset the log end offset; snapshots at higher offsets were written before the log
    *     was truncated, and are ignored
    */
-  static Map<Long, Long> openBefore(Path directory, long firstOffset, long logEndOffset)
+  static Map<Long, Long> transactionsOpenBefore(Path directory, long firstOffset, long logEndOffset)
       throws IOException {
     for (Path path : list(directory).headMap(logEndOffset, true).descendingMap().values()) {
       Optional<Map<Long, Long>> open = new ProducerSnapshotFile(path).readOpenTransactions();

@@ -208,7 +208,7 @@ public final class SegmentFile {
   }
 
   /** Truncates and fsyncs the file, discarding data that a failed fsync may have lost. */
-  public void truncateTo(long size) throws IOException {
+  public void truncateAndForce(long size) throws IOException {
     synchronized (forceLock) {
       forceFailed = true;
       truncate(size);

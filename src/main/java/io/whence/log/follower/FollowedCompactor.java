@@ -158,7 +158,7 @@ final class FollowedCompactor {
   private CompactionGroup withoutDeletedSegments(Pass pass, CompactionGroup group) {
     CompactionGroup remainingGroup = new CompactionGroup(context.config());
     synchronized (lock) {
-      for (SegmentCleaningPlan plan : group.surveys()) {
+      for (SegmentCleaningPlan plan : group.cleaningPlans()) {
         if (pass.contents().segments().contains(List.of(plan.segment()))) {
           remainingGroup.tryAdd(plan);
         }

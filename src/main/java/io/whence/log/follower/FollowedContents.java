@@ -74,7 +74,7 @@ final class FollowedContents {
     this.prefixTracker = prefixTracker;
     this.context = context;
     this.segments = loaded.segments();
-    this.firstFetchedOffset = loaded.state().followedFrom();
+    this.firstFetchedOffset = loaded.state().firstFetchedOffset();
     this.earlierTransactionsComplete = loaded.state().earlierTransactionsComplete();
     this.unknownOutcomes = new ArrayList<>(loaded.state().unknownOutcomes());
     this.transactions =
@@ -227,9 +227,8 @@ final class FollowedContents {
 
   /**
    * Returns the last stable offset to use while transactions that began before the replica's first
-   * offset may still be open. No replicated record is stable during that time. The
-   * older, unreplicated offsets are stable up to the leader's last stable
-   * offset.
+   * offset may still be open. No replicated record is stable during that time. The older,
+   * unreplicated offsets are stable up to the leader's last stable offset.
    */
   private long firstUnstableOffset(@Nullable UnreplicatedPrefix unreplicated) {
     return unreplicated == null
@@ -238,7 +237,7 @@ final class FollowedContents {
   }
 
   /** Raises the log start offset, at most to the log end. */
-  void raiseStart(long newLogStartOffset) throws IOException {
+  void advanceLogStartOffset(long newLogStartOffset) throws IOException {
     long firstBase = segments.firstBaseOffset(newLogStartOffset);
     if (firstBase == segments.firstBaseOffset(segments.logStartOffset())) {
       stateChanged = true;
@@ -279,7 +278,7 @@ final class FollowedContents {
     FollowedState state =
         new FollowedState(
             start,
-            older.followedFrom(),
+            older.firstFetchedOffset(),
             segments.endOffset(),
             state(first, first).earlierTransactionsComplete(),
             concat(older.corruptRanges(), segments.corruptRanges()),
@@ -293,7 +292,7 @@ final class FollowedContents {
     FollowedContents merged =
         new FollowedContents(context, new FollowedLoader.Loaded(combined, state), prefixTracker);
     merged.applyLeaderOffsets(latestLeaderOffsets);
-    merged.raiseStart(start);
+    merged.advanceLogStartOffset(start);
     merged.writeState();
     prefixTracker.shrinkTo(start);
     return Optional.of(merged);

@@ -58,10 +58,11 @@ final class FollowedEpochs {
   }
 
   /**
-   * Adds the epochs of the older records that precede {@code firstOffset}, this replica's first offset.
+   * Adds the epochs of the older records that precede {@code firstOffset}, this replica's first
+   * offset.
    *
-   * @return false if an older record has a higher epoch than a record in this replica, which means that the leader's log has
-   *     diverged; nothing is changed in that case
+   * @return false if an older record has a higher epoch than a record in this replica, which means
+   *     that the leader's log has diverged; nothing is changed in that case
    */
   boolean prepend(LeaderEpochs older, long firstOffset) throws IOException {
     List<EpochEntry> merged = new ArrayList<>(older.entries());

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 
 /**
  * Recovers a {@link FollowedLog}, the local replica of a Kafka partition, from its segments and its
- * state file (its checkpoint) after a shutdown or crash. It truncates the log at the first corruption, because the
- * data can be fetched again. Not thread-safe; use one loader per directory.
+ * state file (its checkpoint) after a shutdown or crash. It truncates the log at the first
+ * corruption, because the data can be fetched again. Not thread-safe; use one loader per directory.
  */
 final class FollowedLoader {
   /** Suffixes of the temporary files that recovery deletes. Readers never open these files. */
@@ -222,7 +222,7 @@ final class FollowedLoader {
     // Delete the indexes first: stale ones could appear to match the refetched data.
     PartitionFiles.deleteIndexes(context.directory(), baseOffset);
     SegmentFile file = context.writableFile(path);
-    file.truncateTo(corruption.position());
+    file.truncateAndForce(corruption.position());
     file.close();
   }
 

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * and never block. Thread-safe, but only one thread may write at a time.
  *
  * <p>Invariants: snapshots are unaffected by later truncation. The high watermark equals the fetch
- * position, and every replicated record below it is either present or in a range marked as
- * corrupt ({@link io.whence.log.file.Damage}). The last stable offset decreases only on truncation or restart.
+ * position, and every replicated record below it is either present or in a range marked as corrupt
+ * ({@link io.whence.log.file.Damage}). The last stable offset decreases only on truncation or
+ * restart.
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>watch</i> is a listener
  * that waits for a record at or after a target time.
@@ -266,7 +267,7 @@ public final class FollowedLog {
    * Advances the log start offset to the leader's. If the new offset is beyond the fetch position,
    * the log restarts there.
    */
-  public void raiseStart(long logStartOffset) throws IOException {
+  public void advanceLogStartOffset(long logStartOffset) throws IOException {
     synchronized (lock) {
       writableContents();
       if (logStartOffset <= contents.segments().logStartOffset()) {
@@ -274,7 +275,7 @@ public final class FollowedLog {
       }
       prefixTracker.setLeaderLogStartOffset(logStartOffset);
       if (logStartOffset <= contents.position().nextOffset()) {
-        contents.raiseStart(logStartOffset);
+        contents.advanceLogStartOffset(logStartOffset);
         publish();
         context.events().trimmed(context.partition(), logStartOffset, "leader");
         return;
@@ -283,7 +284,10 @@ public final class FollowedLog {
     restartAt(logStartOffset); // No concurrent append: there is one writer at a time.
   }
 
-  /** Returns whether the leader has older records that can be fetched into a {@link BackfillLog} and added to the start of this log. */
+  /**
+   * Returns whether the leader has older records that can be fetched into a {@link BackfillLog} and
+   * added to the start of this log.
+   */
   public boolean canPrepend() {
     synchronized (lock) {
       return closeReason == null && !needsReload && contents.canPrepend();
@@ -342,8 +346,8 @@ public final class FollowedLog {
 
   /**
    * Deletes the segments at the start of the log that are older than {@code cutoffMs}. Call this
-   * only after the leader's log start offset is known. Otherwise the records of the deleted segments
-   * would appear to have been deleted from Kafka too.
+   * only after the leader's log start offset is known. Otherwise the records of the deleted
+   * segments would appear to have been deleted from Kafka too.
    */
   public void expireBefore(long cutoffMs) throws IOException {
     synchronized (lock) {

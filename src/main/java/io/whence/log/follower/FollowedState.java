@@ -32,17 +32,17 @@ import java.util.Optional;
  * the actual data. In memory, a {@link Damage} holds the range and both descriptions.
  *
  * @param logStartOffset the earliest offset that a client may read, inclusive
- * @param followedFrom the first offset that was ever fetched
+ * @param firstFetchedOffset the first offset that was ever fetched
  * @param endOffset the log end offset when this state was written
- * @param earlierTransactionsComplete whether all transactions that began below {@link #followedFrom}
- *     are known to be complete; valid only if the current log end offset is at least {@code
- *     endOffset}
+ * @param earlierTransactionsComplete whether all transactions that began below {@link
+ *     #firstFetchedOffset} are known to be complete; valid only if the current log end offset is at
+ *     least {@code endOffset}
  * @param corruptRanges the unreadable ranges, ordered by offset
  * @param unknownOutcomes the ranges whose transaction outcome is unknown
  */
 record FollowedState(
     long logStartOffset,
-    long followedFrom,
+    long firstFetchedOffset,
     long endOffset,
     boolean earlierTransactionsComplete,
     List<CorruptRange> corruptRanges,
@@ -108,7 +108,7 @@ record FollowedState(
   FollowedState withRanges(List<CorruptRange> newCorruptRanges, List<Damage> newUnknownOutcomes) {
     return new FollowedState(
         logStartOffset,
-        followedFrom,
+        firstFetchedOffset,
         endOffset,
         earlierTransactionsComplete,
         newCorruptRanges,
@@ -125,7 +125,7 @@ record FollowedState(
   FollowedState withEarlierTransactionsUnresolved(long firstBaseOffset) {
     return new FollowedState(
         logStartOffset,
-        Math.max(followedFrom, firstBaseOffset),
+        Math.max(firstFetchedOffset, firstBaseOffset),
         endOffset,
         false,
         corruptRanges,
@@ -156,7 +156,7 @@ record FollowedState(
             " ",
             START_KEYWORD,
             Long.toString(logStartOffset),
-            Long.toString(followedFrom),
+            Long.toString(firstFetchedOffset),
             Long.toString(endOffset),
             earlierTransactionsComplete ? "1" : "0",
             EMPTY_FIELD));

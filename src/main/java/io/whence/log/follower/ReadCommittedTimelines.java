@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains the READ_COMMITTED timelines of a replica that contains transactions. A <i>timeline</i>
  * is a segment's exact timestamp-to-offset index. A READ_COMMITTED timeline omits aborted records,
- * and covers only <i>stable</i> records, which are those below the last stable offset. A
- * segment's <i>committed view</i> has the READ_COMMITTED timeline, and its <i>uncommitted view</i>
- * has the unfiltered one.
+ * and covers only <i>stable</i> records, which are those below the last stable offset. A segment's
+ * <i>committed view</i> has the READ_COMMITTED timeline, and its <i>uncommitted view</i> has the
+ * unfiltered one.
  *
  * <p>The timelines are extended as the last stable offset advances, so only newly stable records
  * are read. A fully stable segment without aborted records uses its ordinary, unfiltered timeline.
@@ -128,7 +128,7 @@ final class ReadCommittedTimelines {
           new SegmentView(
               replacement.file(),
               index.withTimestamps(scan.timestampHealth()),
-              Optional.of(scan.timeline().compacted())));
+              Optional.of(scan.timeline().packedIntoOnePart())));
     } catch (WhenceException e) {
       return Optional.empty(); // The view is rebuilt when needed.
     }
@@ -261,7 +261,7 @@ final class ReadCommittedTimelines {
     if (segment != null && segment.baseOffset == index.baseOffset()) {
       growingSegment = null;
       if (log.mayHaveUncommittedRecords(index)) {
-        SegmentView committedView = withCompactTimeline(segment.view(view));
+        SegmentView committedView = withPackedTimeline(segment.view(view));
         viewsWithAborts.put(index.baseOffset(), committedView);
         writeTimelineFile(log, committedView);
       }
@@ -277,9 +277,9 @@ final class ReadCommittedTimelines {
     }
   }
 
-  private static SegmentView withCompactTimeline(SegmentView view) {
+  private static SegmentView withPackedTimeline(SegmentView view) {
     return new SegmentView(
-        view.file(), view.index(), view.timeline().map(SegmentTimeline::compacted));
+        view.file(), view.index(), view.timeline().map(SegmentTimeline::packedIntoOnePart));
   }
 
   private TimelineSearch createSearch(LogSnapshot log) {
@@ -326,7 +326,7 @@ final class ReadCommittedTimelines {
                   new SegmentView(
                       committedView.file(),
                       committedView.index(),
-                      Optional.of(trimmed.compacted())))
+                      Optional.of(trimmed.packedIntoOnePart())))
           .ifPresent(view -> viewsWithAborts.put(baseOffset, view));
     }
     GrowingSegment segment = growingSegment;

@@ -176,7 +176,8 @@ final class ReplicaAppender {
       PendingBatches pendingBatches = new PendingBatches(start - pendingStart, pending.size());
       LogSegment active = segments.active();
       boolean isSegmentEmpty = active.isEmpty() && pending.isEmpty();
-      boolean overflowsRelativeOffset = stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
+      boolean overflowsRelativeOffset =
+          stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
       if (overflowsRelativeOffset
           || (!isSegmentEmpty
               && active.wouldExceedSizeLimits(stats, context.config(), pendingBatches))) {
@@ -276,7 +277,7 @@ final class ReplicaAppender {
             fault.expected(),
             fault.found());
     segments.addCorruptRange(new CorruptRange(damage, epoch));
-    transactions.addDamage(damage);
+    transactions.addCorruptRange(damage);
     lastEpoch = epoch;
     return true;
   }

@@ -58,7 +58,7 @@ final class ReplicaRetention {
     if (newFirstOffset <= log.firstOffset()) {
       return false;
     }
-    contents.raiseStart(newFirstOffset);
+    contents.advanceLogStartOffset(newFirstOffset);
     if (log.damages().isEmpty()) { // Unreadable batches could have any timestamp.
       prefixTracker.updateTimestampBound(newFirstOffset, timestampBoundMs);
     }

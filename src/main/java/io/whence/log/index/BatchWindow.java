@@ -106,7 +106,7 @@ public final class BatchWindow {
     int index = (int) (position - start);
     int magic = buffer.get(index + BatchFormat.MAGIC);
     int crc = buffer.getInt(index + LEGACY_CRC_POSITION);
-    long end = position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(index + BatchFormat.LENGTH);
+    long end = position + BatchFormat.LOG_OVERHEAD + buffer.getInt(index + BatchFormat.LENGTH);
     boolean plausible =
         (magic == 0 || magic == 1) && end >= position + LEGACY_HEADER_BYTES && end <= size;
     long checksumStart = position + BatchFormat.MAGIC;
@@ -127,7 +127,7 @@ public final class BatchWindow {
     int index = (int) (position - start);
     return new LegacyMessage(
         buffer.getLong(index),
-        position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(index + BatchFormat.LENGTH));
+        position + BatchFormat.LOG_OVERHEAD + buffer.getInt(index + BatchFormat.LENGTH));
   }
 
   /** Moves to a position and returns the base offset of the valid batch there, if any. */

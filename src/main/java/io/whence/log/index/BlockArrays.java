@@ -32,8 +32,8 @@ final class BlockArrays {
   final int[] firstBatchLastOffsets;
 
   /**
-   * The largest value of the batch headers' max timestamp field in the segment, up to and including the block's first batch.
-   * Negative if there is none.
+   * The largest value of the batch headers' max timestamp field in the segment, up to and including
+   * the block's first batch. Negative if there is none.
    */
   final long[] headerMaxMs;
 

@@ -7,9 +7,9 @@ import io.whence.model.TimeWindow;
  * would add an index entry. The index stores the exact timestamp range of each block's data
  * records, so a search reads only the blocks that can contain the result. Immutable.
  *
- * <p>Successive versions of the index share their columns, which are parallel arrays with one
- * entry per block ({@link BlockArrays}). The last block is
- * still open for appends, so each version stores that block's summary separately.
+ * <p>Successive versions of the index share their columns, which are parallel arrays with one entry
+ * per block ({@link BlockArrays}). The last block is still open for appends, so each version stores
+ * that block's summary separately.
  */
 public final class BlockIndex implements BlockSource {
   /** The index of an empty segment. */
@@ -98,16 +98,16 @@ public final class BlockIndex implements BlockSource {
   }
 
   /**
-   * Returns the largest maxTimestamp in the batch headers up to and including the block's first batch, or a
-   * negative value if there is none.
+   * Returns the largest maxTimestamp in the batch headers up to and including the block's first
+   * batch, or a negative value if there is none.
    */
   long headerMaxMs(int block) {
     return columns.headerMaxMs[block];
   }
 
   /**
-   * Returns the last offset of the earliest batch whose maxTimestamp equals {@link
-   * #headerMaxMs}, relative to the segment's base offset.
+   * Returns the last offset of the earliest batch whose maxTimestamp equals {@link #headerMaxMs},
+   * relative to the segment's base offset.
    */
   int relativeHeaderMaxOffset(int block) {
     return columns.headerMaxOffsets[block];
@@ -207,8 +207,9 @@ public final class BlockIndex implements BlockSource {
   }
 
   /**
-   * Returns whether a block is the first of a closed group. A group is a fixed number of consecutive
-   * blocks that a search can skip together. It is closed if it does not include the last block.
+   * Returns whether a block is the first of a closed group. A group is a fixed number of
+   * consecutive blocks that a search can skip together. It is closed if it does not include the
+   * last block.
    */
   private boolean startsClosedGroup(int block) {
     return block % BlockArrays.GROUP_SIZE == 0 && block + BlockArrays.GROUP_SIZE < blockCount;

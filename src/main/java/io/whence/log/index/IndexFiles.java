@@ -20,7 +20,9 @@ import java.util.OptionalLong;
  * recorded for the segment. Thread-safe.
  *
  * <p>There are two files. The <i>block index</i> locates runs of batches in the .log file. The
- * <i>timeline</i> is the segment's exact timestamp-to-offset index. A <i>complete</i> timeline lists every record. A smaller, <i>lookup-only</i> timeline may omit records that can never be the result of a timestamp lookup.
+ * <i>timeline</i> is the segment's exact timestamp-to-offset index. A <i>complete</i> timeline
+ * lists every record. A smaller, <i>lookup-only</i> timeline may omit records that can never be the
+ * result of a timestamp lookup.
  */
 public final class IndexFiles {
   /**
@@ -99,7 +101,10 @@ public final class IndexFiles {
     return new IndexFiles(log, index, blocks, file, memory);
   }
 
-  /** Marks the timeline file as present, and sets the in-memory sizes of the stored timeline and of its lookup-only form. */
+  /**
+   * Marks the timeline file as present, and sets the in-memory sizes of the stored timeline and of
+   * its lookup-only form.
+   */
   public IndexFiles withTimeline(long memoryBytes, long lookupBytes) {
     timelineMemoryBytes = memoryBytes;
     lookupMemoryBytes = lookupBytes;
@@ -259,7 +264,7 @@ public final class IndexFiles {
   private SegmentTimeline timelineOf(SegmentScanner.Result scanResult) {
     return scanResult
         .timeline()
-        .map(SegmentTimeline::compacted)
+        .map(SegmentTimeline::packedIntoOnePart)
         .orElseThrow(
             () -> new IllegalStateException(log.path() + ": the scan did not build a timeline"));
   }
@@ -307,7 +312,8 @@ public final class IndexFiles {
   }
 
   private void rewriteFiles(SegmentScanner.Result scanResult, byte[] blockIndex) {
-    Optional<SegmentTimeline> timeline = scanResult.timeline().map(SegmentTimeline::compacted);
+    Optional<SegmentTimeline> timeline =
+        scanResult.timeline().map(SegmentTimeline::packedIntoOnePart);
     synchronized (lock) {
       if (writesDisabled) {
         return;

@@ -13,9 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/**
- * Scans a .log file and indexes every readable batch. Not thread-safe.
- */
+/** Scans a .log file and indexes every readable batch. Not thread-safe. */
 public final class SegmentScanner {
   /** How to handle bytes that are not a valid batch. */
   public enum OnFault {

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
  * make all of them durable. This is group commit in the database sense, and is unrelated to
  * consumer groups.
  *
- * <p>An append succeeds only if a flush began after its write and no disk
- * failure has occurred since that write. Guarded by the log's lock. The callbacks from {@link
- * #drainCompletions} must run outside that lock.
+ * <p>An append succeeds only if a flush began after its write and no disk failure has occurred
+ * since that write. Guarded by the log's lock. The callbacks from {@link #drainCompletions} must
+ * run outside that lock.
  */
 final class GroupCommit {
   private List<PendingAppend> pending = new ArrayList<>();

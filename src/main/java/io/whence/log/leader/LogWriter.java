@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Appends batches to a partition log. Batches are written while holding the log's lock. The fsync
  * runs outside the lock, and one fsync covers all pending appends (known as <i>group commit</i>,
- * which is unrelated to consumer groups). Maintains the invariants of
- * {@link PartitionLog}. Thread-safe.
+ * which is unrelated to consumer groups). Maintains the invariants of {@link PartitionLog}.
+ * Thread-safe.
  */
 final class LogWriter {
   private static final long STOP_TIMEOUT_SECONDS = 60;
@@ -70,7 +70,7 @@ final class LogWriter {
     } catch (WhenceException e) {
       future.completeExceptionally(e);
     } finally {
-      notifyCompleted();
+      completeFuturesAndNotifyWatchers();
     }
   }
 
@@ -133,7 +133,7 @@ final class LogWriter {
    */
   private void flushOnce() {
     nextFlush().ifPresent(this::flush);
-    notifyCompleted();
+    completeFuturesAndNotifyWatchers();
     if (needsFlush()) {
       startFlushing();
     }
@@ -292,7 +292,7 @@ final class LogWriter {
    * Completes append futures and notifies watchers. Must be called outside the lock, because the
    * futures' callbacks and the watchers can run arbitrary code.
    */
-  void notifyCompleted() {
+  void completeFuturesAndNotifyWatchers() {
     List<Runnable> completions;
     synchronized (lock) {
       completions = groupCommit.drainCompletions();

@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
  * A partition log for which this server is the leader. Concurrent appends share one fsync. Readers
  * use {@link #snapshot} and never block. Thread-safe.
  *
- * <p>Invariants: everything below the high watermark that readers see is durable; a batch whose write
- * failed is truncated before the next append.
+ * <p>Invariants: everything below the high watermark that readers see is durable; a batch whose
+ * write failed is truncated before the next append.
  *
  * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
@@ -98,9 +98,9 @@ public final class PartitionLog {
   }
 
   /**
-   * Registers a listener that runs when records that have just become readable may have a timestamp at or after
-   * {@code targetMs}, and when the log is {@linkplain #closeForDeletion closed for deletion}. Take
-   * the {@link #snapshot} after registering, to avoid missing records.
+   * Registers a listener that runs when records that have just become readable may have a timestamp
+   * at or after {@code targetMs}, and when the log is {@linkplain #closeForDeletion closed for
+   * deletion}. Take the {@link #snapshot} after registering, to avoid missing records.
    *
    * @param onRecords runs on a log thread, outside the lock; must not block
    */
@@ -174,7 +174,7 @@ public final class PartitionLog {
             (p, offset) -> storeIfPossible(offset, store));
       }
     } finally {
-      writer.notifyCompleted();
+      writer.completeFuturesAndNotifyWatchers();
     }
   }
 
@@ -216,8 +216,8 @@ public final class PartitionLog {
    * Compacts and merges the sealed segments before the first corrupt one, preserving offsets.
    * Appends and reads continue; a second compaction waits for the first.
    *
-   * @param filter decides which records to keep, and is called once per record in offset
-   *     order. It may drop a record only if a newer, durable record supersedes it.
+   * @param filter decides which records to keep, and is called once per record in offset order. It
+   *     may drop a record only if a newer, durable record supersedes it.
    * @return the number of removed records
    * @throws IOException if compaction fails; segments not yet replaced are unchanged
    * @throws WhenceException {@code DAMAGED_LOG} if compaction finds new corruption, in which case
@@ -244,7 +244,7 @@ public final class PartitionLog {
       trimActiveTimeline(firstSegment.get(), current.logStartOffset());
     } else {
       LogStartTrim.of(firstSegment.get(), current.logStartOffset(), Long.MAX_VALUE)
-          .map(SegmentTimeline::compacted)
+          .map(SegmentTimeline::packedIntoOnePart)
           .ifPresent(
               trimmedTimeline ->
                   replaceSealedTimeline(current, firstSegment.get(), trimmedTimeline));
@@ -298,7 +298,7 @@ public final class PartitionLog {
         }
       }
     } finally {
-      writer.notifyCompleted();
+      writer.completeFuturesAndNotifyWatchers();
     }
   }
 
@@ -320,7 +320,7 @@ public final class PartitionLog {
         segments.closePermanently();
       }
     } finally {
-      writer.notifyCompleted();
+      writer.completeFuturesAndNotifyWatchers();
       writer.watchers().notifyAllListeners();
     }
   }

@@ -177,7 +177,7 @@ public final class PartitionLogLoader {
       damages.add(missingTail(loaded, acknowledgedEnd));
     } else if (loaded.tail().isPresent()) {
       context.warn("truncating an incomplete write left by a crash: " + loaded.tail().get());
-      segment.file().truncateTo(segment.sizeBytes());
+      segment.file().truncateAndForce(segment.sizeBytes());
     }
     if (segment.bytesSinceCheckpoint() > 0) {
       // Data written before the crash may not be durable yet, and is about to be published.

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class CompactionGroup {
   private final LogConfig config;
-  private final List<SegmentCleaningPlan> surveys = new ArrayList<>();
+  private final List<SegmentCleaningPlan> cleaningPlans = new ArrayList<>();
 
   /**
    * The estimated size after compaction, including an empty batch that marks the end of the
@@ -36,10 +36,10 @@ public final class CompactionGroup {
     SegmentIndex index = plan.segment().view().index();
     long additionalIndexBytes =
         (index.blocks().blockCount() + 1L) * KafkaIndexFiles.TIME_ENTRY_BYTES;
-    if (!surveys.isEmpty() && !fits(plan, additionalIndexBytes)) {
+    if (!cleaningPlans.isEmpty() && !fits(plan, additionalIndexBytes)) {
       return false;
     }
-    surveys.add(plan);
+    cleaningPlans.add(plan);
     retainedBytes += plan.retainedBytes();
     indexBytes += additionalIndexBytes;
     removedRecordCount += plan.removedRecords().cardinality();
@@ -54,22 +54,22 @@ public final class CompactionGroup {
 
   /** Returns whether there are records to remove or segments to merge. */
   public boolean needsRewrite() {
-    return removedRecordCount > 0 || surveys.size() > 1;
+    return removedRecordCount > 0 || cleaningPlans.size() > 1;
   }
 
   long baseOffset() {
-    return surveys.get(0).segment().baseOffset();
+    return cleaningPlans.get(0).segment().baseOffset();
   }
 
   public long removedRecordCount() {
     return removedRecordCount;
   }
 
-  public List<SegmentCleaningPlan> surveys() {
-    return surveys;
+  public List<SegmentCleaningPlan> cleaningPlans() {
+    return cleaningPlans;
   }
 
   public List<LogSegment> segments() {
-    return surveys.stream().map(SegmentCleaningPlan::segment).toList();
+    return cleaningPlans.stream().map(SegmentCleaningPlan::segment).toList();
   }
 }

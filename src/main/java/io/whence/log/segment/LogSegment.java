@@ -26,8 +26,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment of a writable log on this server's disk. Only the last segment of a log is appended to. Only
- * one thread may write at a time; readers use the immutable {@link #view}.
+ * A segment of a writable log on this server's disk. Only the last segment of a log is appended to.
+ * Only one thread may write at a time; readers use the immutable {@link #view}.
  *
  * <p>Each segment has two Whence indexes: the block index and the timeline. The <i>block index</i>
  * stores the file position and timestamp range of each block (a group of consecutive batches). The
@@ -195,7 +195,8 @@ public final class LogSegment {
       builder.setTimeline(trimmedTimeline);
       view = null;
     } else {
-      view = new SegmentView(file, current.index(), Optional.of(trimmedTimeline.compacted()));
+      view =
+          new SegmentView(file, current.index(), Optional.of(trimmedTimeline.packedIntoOnePart()));
     }
   }
 
@@ -216,7 +217,7 @@ public final class LogSegment {
       SegmentView current = view();
       view =
           new SegmentView(
-              file, current.index(), current.timeline().map(SegmentTimeline::compacted));
+              file, current.index(), current.timeline().map(SegmentTimeline::packedIntoOnePart));
       builder.discardTimeline();
     }
   }
@@ -314,7 +315,7 @@ public final class LogSegment {
    * @return the segment that replaces this instance
    */
   public LogSegment truncateTo(SegmentView durable) throws IOException {
-    file.truncateTo(durable.index().sizeBytes());
+    file.truncateAndForce(durable.index().sizeBytes());
     SegmentIndexBuilder resumed =
         SegmentIndexBuilder.resume(durable.index(), durable.timeline(), indexIntervalBytes);
     LogSegment truncated = new LogSegment(directory, file, resumed, createdMs, checkpoint);

@@ -109,9 +109,9 @@ public final class SegmentCleaner {
   public CleanedSegment write(CompactionGroup group, Cancellation cancellation) throws IOException {
     CleanedSegment cleaned = CleanedSegment.create(context, group.baseOffset());
     try {
-      int last = group.surveys().size() - 1;
+      int last = group.cleaningPlans().size() - 1;
       for (int i = 0; i <= last; i++) {
-        cleaned.appendRetainedRecords(group.surveys().get(i), i == last, cancellation);
+        cleaned.appendRetainedRecords(group.cleaningPlans().get(i), i == last, cancellation);
       }
       cleaned.finish();
     } catch (IOException | RuntimeException e) {

@@ -22,28 +22,28 @@ public final class AccessControl {
    */
   public static final AccessControl NONE = new AccessControl(null, false, AuditLog.NONE, () -> 0);
 
-  private final @Nullable Supplier<Authenticator> policy;
+  private final @Nullable Supplier<Authenticator> authenticatorSupplier;
   private final boolean readOnly;
   private final AuditLog audit;
   private final LongSupplier nanoClock;
 
   /**
-   * Creates an instance. {@code authenticatorSupplier} supplies the authenticator for the current access policy.
-   * It is null if the server has no access policy.
+   * Creates an instance. {@code authenticatorSupplier} supplies the authenticator for the current
+   * access policy. It is null if the server has no access policy.
    */
   public AccessControl(
       @Nullable Supplier<Authenticator> authenticatorSupplier,
       boolean readOnly,
       AuditLog audit,
       LongSupplier nanoClock) {
-    this.policy = authenticatorSupplier;
+    this.authenticatorSupplier = authenticatorSupplier;
     this.readOnly = readOnly;
     this.audit = audit;
     this.nanoClock = nanoClock;
   }
 
   public boolean hasPolicy() {
-    return policy != null;
+    return authenticatorSupplier != null;
   }
 
   /**
@@ -61,14 +61,16 @@ public final class AccessControl {
 
   /** Returns the OAuth client that the current policy defines for the web console. */
   public Optional<ConsoleClient> consoleClient() {
-    return policy == null ? Optional.empty() : policy.get().policy().consoleClient();
+    return authenticatorSupplier == null
+        ? Optional.empty()
+        : authenticatorSupplier.get().policy().consoleClient();
   }
 
   private CompletableFuture<CallAccess> authenticate(AccessRequest request) {
-    if (policy == null) {
+    if (authenticatorSupplier == null) {
       return CompletableFuture.completedFuture(new CallAccess(request, null, null, audit));
     }
-    Authenticator authenticator = policy.get();
+    Authenticator authenticator = authenticatorSupplier.get();
     return authenticator
         .authenticate(request.credentials())
         .exceptionallyCompose(failure -> auditAuthenticationFailure(request, failure))

@@ -32,7 +32,7 @@ record GroupErrors(String source, CallAccess access) {
       return WhenceException.of(
           failure.reason(), "some groups cannot be read; query groups by name", "source", source);
     }
-    return failure.reason() == ErrorReason.GROUP_ACTIVE && hidesTopics()
+    return failure.reason() == ErrorReason.GROUP_ACTIVE && mustHideTopicNames()
         ? PartialDeletion.annotate(
             WhenceException.of(
                 failure.reason(),
@@ -41,7 +41,7 @@ record GroupErrors(String source, CallAccess access) {
                 group,
                 "members",
                 "member list unavailable"),
-            PartialDeletion.deleted(failure))
+            PartialDeletion.deletedOffsets(failure))
         : failure;
   }
 
@@ -55,7 +55,7 @@ record GroupErrors(String source, CallAccess access) {
   }
 
   CommitReply redact(CommitReply reply) {
-    if (!hidesTopics()) {
+    if (!mustHideTopicNames()) {
       return reply;
     }
     CompletionStage<Void> durable = redact(reply.durable());
@@ -80,7 +80,7 @@ record GroupErrors(String source, CallAccess access) {
     return results;
   }
 
-  private boolean hidesTopics() {
+  private boolean mustHideTopicNames() {
     return !access.canSeeAll(Resource.Type.TOPIC, source);
   }
 }

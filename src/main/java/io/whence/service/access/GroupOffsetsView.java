@@ -65,8 +65,8 @@ final class GroupOffsetsView implements GroupOffsets {
 
   /**
    * Handles a request that another Whence node forwarded. No permission check is needed, because
-   * only other Whence nodes call this method, and the
-   * sending node has already authorized and audited the commit.
+   * only other Whence nodes call this method, and the sending node has already authorized and
+   * audited the commit.
    */
   @Override
   public CompletionStage<byte[]> serveForwarded(byte[] message, Cancellation cancellation) {
@@ -198,7 +198,7 @@ final class GroupOffsetsView implements GroupOffsets {
     Map<TopicPartition, WhenceException> denied = new LinkedHashMap<>();
     Resource group = Resource.group(source, request.group());
     for (CommitEntry entry : request.entries()) {
-      Permission requiredPermission = entry.mayReset() ? Permission.RESET : Permission.COMMIT;
+      Permission requiredPermission = entry.mayActAsReset() ? Permission.RESET : Permission.COMMIT;
       try {
         access.require(requiredPermission, group);
         access.require(requiredPermission, Resource.topic(source, entry.partition().topic()));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 record OffsetAudit(String source, CallAccess access) {
   CommitReply commit(CommitRequest request, CommitReply reply) {
-    if (request.dryRun() || !mayReset(request)) {
+    if (request.dryRun() || !mayActAsReset(request)) {
       return reply;
     }
     CompletionStage<Void> audited =
@@ -40,7 +40,7 @@ record OffsetAudit(String source, CallAccess access) {
                 (done, failure) -> {
                   if (failure == null) {
                     auditCommitted(request, reply);
-                  } else if (mayBeApplied(failure)) {
+                  } else if (mayHaveBeenApplied(failure)) {
                     auditUnknownOutcome(request, request.entries());
                   }
                 });
@@ -49,9 +49,9 @@ record OffsetAudit(String source, CallAccess access) {
         : CommitReply.deferred(audited.thenApply(done -> reply.results()), reply::replayed);
   }
 
-  private static boolean mayReset(CommitRequest request) {
+  private static boolean mayActAsReset(CommitRequest request) {
     for (CommitEntry entry : request.entries()) {
-      if (entry.mayReset()) {
+      if (entry.mayActAsReset()) {
         return true;
       }
     }
@@ -101,7 +101,7 @@ record OffsetAudit(String source, CallAccess access) {
     Map<TopicPartition, Long> before = new LinkedHashMap<>();
     Map<TopicPartition, Long> after = new LinkedHashMap<>();
     for (CommitEntry entry : entries) {
-      if (entry.expected() instanceof Expected.Change change) {
+      if (entry.expected() instanceof Expected.UnchangedSince change) {
         before.put(entry.partition(), change.committed().nextOffset());
       } else if (entry.expected() instanceof Expected.Offset expected) {
         before.put(entry.partition(), expected.offset());
@@ -151,12 +151,12 @@ record OffsetAudit(String source, CallAccess access) {
     if (failure == null) {
       event.with("after", Map.of()).write();
     } else if (Failures.unwrap(failure) instanceof WhenceException whenceError
-        && !PartialDeletion.deleted(whenceError).isEmpty()) {
+        && !PartialDeletion.deletedOffsets(whenceError).isEmpty()) {
       event
-          .with("before", PartialDeletion.deleted(whenceError))
-          .with("outcome", mayBeApplied(whenceError) ? "unknown" : "partial")
+          .with("before", PartialDeletion.deletedOffsets(whenceError))
+          .with("outcome", mayHaveBeenApplied(whenceError) ? "unknown" : "partial")
           .write();
-    } else if (mayBeApplied(failure)) {
+    } else if (mayHaveBeenApplied(failure)) {
       event.with("outcome", "unknown").write();
     }
   }
@@ -168,7 +168,7 @@ record OffsetAudit(String source, CallAccess access) {
     return request.requestId().isEmpty() ? event : event.with("request_id", request.requestId());
   }
 
-  private static boolean mayBeApplied(Throwable failure) {
+  private static boolean mayHaveBeenApplied(Throwable failure) {
     return !(Failures.unwrap(failure) instanceof WhenceException whenceError)
         || whenceError.isOutcomeUnknown()
         || whenceError.reason() == ErrorReason.INTERNAL;

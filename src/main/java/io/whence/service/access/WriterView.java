@@ -66,9 +66,9 @@ final class WriterView implements SourceWriter {
   }
 
   @Override
-  public Map<String, String> appendSettings(String topic) {
+  public Map<String, String> fetchAppendSettings(String topic) {
     access.require(Permission.WRITE, resource(topic));
-    return writer.appendSettings(topic);
+    return writer.fetchAppendSettings(topic);
   }
 
   @Override

@@ -29,7 +29,7 @@ final class CallAdmission {
       return Optional.of(connectionLimitMessage());
     }
     return poolCalls > limits.callsInFlightPerPool() || callsInFlight() > limits.callsInFlight()
-        ? Optional.of(Overload.FULL)
+        ? Optional.of(Overload.QUEUE_FULL)
         : Optional.empty();
   }
 

@@ -45,7 +45,7 @@ public final class CallErrors {
       }
       return whenceError;
     }
-    listener.onFault(rpc);
+    listener.onInternalError(rpc);
     LOG.errorf(cause, "call failed: rpc=%s", rpc);
     return internal();
   }
@@ -101,7 +101,7 @@ public final class CallErrors {
    * DEADLINE_EXCEEDED} failures are ignored, because it is normal for both the operation and the
    * transport to detect a deadline or cancellation.
    */
-  public static void onLateFailure(Consumer<Throwable> handler) {
+  public static void setLateFailureHandler(Consumer<Throwable> handler) {
     Infrastructure.setDroppedExceptionHandler(
         failure -> {
           if (!(failure instanceof WhenceException whenceError)

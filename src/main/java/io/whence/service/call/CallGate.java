@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the access checks for {@link Dispatcher}: once before each request, and periodically while a stream is
- * open. Thread-safe; never blocks.
+ * Runs the access checks for {@link Dispatcher}: once before each request, and periodically while a
+ * stream is open. Thread-safe; never blocks.
  */
 final class CallGate {
   private static final Duration REAUTHORIZATION_INTERVAL = Duration.ofSeconds(1);
@@ -136,7 +136,7 @@ final class CallGate {
       if (!closed) {
         Uni.createFrom()
             .completionStage(control.authorize(request))
-            .emitOn(loop::runOrExecute)
+            .emitOn(loop::runNowOrEnqueue)
             .invoke(onAuthorized)
             .subscribe()
             .with(access -> schedule(), onDenied);

@@ -32,8 +32,8 @@ public record CallLimits(
   }
 
   /**
-   * Returns the limit for each of the two worker pools (lookups and writes). It is three quarters of
-   * the total, so that the rest stays available to the other pool.
+   * Returns the limit for each of the two worker pools (lookups and writes). It is three quarters
+   * of the total, so that the rest stays available to the other pool.
    */
   int callsInFlightPerPool() {
     return Math.max(1, callsInFlight - callsInFlight / 4);

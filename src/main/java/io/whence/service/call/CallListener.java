@@ -6,9 +6,9 @@ public interface CallListener {
 
   /**
    * Counts lookup results by the kind of log position that was requested, such as {@code
-   * at_or_after}, and by outcome, such as {@code found}. The position is {@code none} if it does not
-   * apply to the call. In this method, {@link
-   * #onLookups}, {@link #onCommits} and {@link #onAppends}, {@code count} is always positive.
+   * at_or_after}, and by outcome, such as {@code found}. The position is {@code none} if it does
+   * not apply to the call. In this method, {@link #onLookups}, {@link #onCommits} and {@link
+   * #onAppends}, {@code count} is always positive.
    */
   default void onResults(String rpc, String position, String outcome, long count) {}
 
@@ -36,19 +36,19 @@ public interface CallListener {
   default void onAbandoned(String rpc) {}
 
   /** Called when a call, or one partition in a call, fails with an internal error. */
-  default void onFault(String rpc) {}
+  default void onInternalError(String rpc) {}
 
   /**
    * Returns a listener that passes on only internal errors. It is used for calls that another
    * Whence node forwarded, because the node that received the client's request counts their
    * results.
    */
-  default CallListener faultsOnly() {
+  default CallListener internalErrorsOnly() {
     CallListener delegate = this;
     return new CallListener() {
       @Override
-      public void onFault(String rpc) {
-        delegate.onFault(rpc);
+      public void onInternalError(String rpc) {
+        delegate.onInternalError(rpc);
       }
     };
   }

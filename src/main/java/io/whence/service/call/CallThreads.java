@@ -32,7 +32,7 @@ public record CallThreads(
     try {
       workers.execute(pool, context.caller().connection(), task);
     } catch (RejectedExecutionException e) {
-      throw new Overload.Rejection(Overload.FULL);
+      throw new Overload.Rejection(Overload.QUEUE_FULL);
     }
   }
 }

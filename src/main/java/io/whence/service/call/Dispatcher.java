@@ -60,7 +60,7 @@ public final class Dispatcher {
   private final Supplier<OpenSources> sources;
   private final CallListener listener;
   private final CallAdmission admission;
-  private final AccessControl control;
+  private final AccessControl accessControl;
   private final Peers peers;
   private final CallGate gate;
   private final CallGate peerGate;
@@ -97,7 +97,7 @@ public final class Dispatcher {
       CallListener listener,
       AccessControl access,
       Peers peers) {
-    this.control = access;
+    this.accessControl = access;
     this.peers = peers;
     this.peerGate = new CallGate(access.forPeers(), threads, listener);
     this.gate = new CallGate(access, threads, listener);
@@ -117,7 +117,8 @@ public final class Dispatcher {
    */
   public Caller authenticatePeer(String rpc, Caller caller, String source, String token) {
     AccessRequest request = caller.accessRequest(rpc, Permission.LOOKUP, AccessRequest.Kind.QUERY);
-    return caller.asPeer(control.authenticatePeer(request, sources.get().catalog(), source, token));
+    return caller.asPeer(
+        accessControl.authenticatePeer(request, sources.get().catalog(), source, token));
   }
 
   private CallGate gate(Caller caller) {
@@ -249,7 +250,7 @@ public final class Dispatcher {
         peer == null ? sources.get() : sources.get().restrictedTo(peer.source()),
         wait,
         limits,
-        peer == null ? context.caller().trace().decorate(listener) : listener.faultsOnly(),
+        peer == null ? context.caller().trace().decorate(listener) : listener.internalErrorsOnly(),
         access,
         peer == null ? peers : Peers.NONE,
         threads.currentLoop());

@@ -13,7 +13,7 @@ public interface EventLoop extends Executor {
   void execute(Runnable task);
 
   /** Runs a task immediately if called on this loop, and queues it otherwise. */
-  default void runOrExecute(Runnable task) {
+  default void runNowOrEnqueue(Runnable task) {
     if (isCurrent()) {
       task.run();
     } else {

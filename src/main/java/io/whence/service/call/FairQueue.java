@@ -20,7 +20,7 @@ final class FairQueue {
   private final Map<Connection, Queue<PendingTask>> queuesByConnection = new LinkedHashMap<>();
 
   void add(PendingTask task) {
-    queuesByConnection.computeIfAbsent(task.owner(), key -> new ArrayDeque<>()).add(task);
+    queuesByConnection.computeIfAbsent(task.connection(), key -> new ArrayDeque<>()).add(task);
   }
 
   /**

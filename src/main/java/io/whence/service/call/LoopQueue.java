@@ -49,7 +49,7 @@ public final class LoopQueue {
   }
 
   void add(PendingTask pending) {
-    loop.runOrExecute(
+    loop.runNowOrEnqueue(
         () -> {
           pending.expireAtDeadline(loop);
           loopTasks.add(pending);
@@ -76,7 +76,7 @@ public final class LoopQueue {
     pending.release();
     boolean mayWaitForBroker =
         totalWaitingBytes < MAX_WAITING_BYTES
-            && waitingBytes.getOrDefault(pending.owner(), 0L) < MAX_WAITING_BYTES / 2;
+            && waitingBytes.getOrDefault(pending.connection(), 0L) < MAX_WAITING_BYTES / 2;
     try {
       status = pending.task().advance(new TimeSlice(threads.nanoClock(), mayWaitForBroker));
     } catch (RuntimeException | Error e) {
@@ -109,10 +109,10 @@ public final class LoopQueue {
    * until it runs again.
    */
   private void await(PendingTask pending) {
-    Connection connection = pending.owner();
+    Connection connection = pending.connection();
     long bytes = pending.task().bufferBytes();
     addWaitingBytes(connection, bytes);
-    pending.onRelease(() -> loop.runOrExecute(() -> addWaitingBytes(connection, -bytes)));
+    pending.onRelease(() -> loop.runNowOrEnqueue(() -> addWaitingBytes(connection, -bytes)));
     pending.park(
         loop,
         () -> {
@@ -128,7 +128,7 @@ public final class LoopQueue {
   }
 
   private void scheduleOnWorker(PendingTask pending) {
-    if (hasCapacity(pending.owner())) {
+    if (hasCapacity(pending.connection())) {
       moveToWorker(pending);
     } else {
       pending.task().reset();
@@ -148,11 +148,11 @@ public final class LoopQueue {
     if (!pending.unclaim()) {
       return;
     }
-    Connection connection = pending.owner();
+    Connection connection = pending.connection();
     totalWorkerTasks++;
     workerTasksByConnection.merge(connection, 1, Integer::sum);
     if (!pending.finishOnWorker(
-        threads, () -> loop.runOrExecute(() -> onWorkerFinished(connection)))) {
+        threads, () -> loop.runNowOrEnqueue(() -> onWorkerFinished(connection)))) {
       releaseSlot(connection);
     }
   }

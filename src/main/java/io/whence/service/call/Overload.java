@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /** Creates {@code OVERLOADED} errors with a retry delay. */
 public final class Overload {
   public static final String RETRY_AFTER_MS = "retry_after_ms";
-  static final String FULL = "server overloaded: too many calls are queued";
+  static final String QUEUE_FULL = "server overloaded: too many calls are queued";
   static final String QUEUE_TIME_EXCEEDS_DEADLINE =
       "server overloaded: the deadline would pass before a worker is available";
 

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A task that did not finish in its first time slice, the short period for which a task may run on
- * the event loop before it must yield. Until it ends, the task is
- * either queued or <i>claimed</i>, which means that one thread has exclusive ownership of it. Its
- * request counts against the connection's memory quota during that time. When a queued task is
- * cancelled, it ends immediately. It also drops its references to the request and its buffers, so
- * that their memory can be freed even if a queue still references this object. Thread-safe.
+ * the event loop before it must yield. Until it ends, the task is either queued or <i>claimed</i>,
+ * which means that one thread has exclusive ownership of it. Its request counts against the
+ * connection's memory quota during that time. When a queued task is cancelled, it ends immediately.
+ * It also drops its references to the request and its buffers, so that their memory can be freed
+ * even if a queue still references this object. Thread-safe.
  */
 final class PendingTask {
   private enum State {
@@ -51,7 +51,7 @@ final class PendingTask {
   static <R> PendingTask start(
       SlicedTask<R> task, RequestContext context, UniEmitter<? super R> emitter, EventLoop loop) {
     PendingTask pending = new PendingTask(new Payload<>(task, emitter), context);
-    Optional<String> rejection = pending.owner().requestMemory().tryReserve(pending.bytes);
+    Optional<String> rejection = pending.connection().requestMemory().tryReserve(pending.bytes);
     if (rejection.isPresent()) {
       task.reset();
       throw new Overload.Rejection(rejection.get());
@@ -71,7 +71,7 @@ final class PendingTask {
             Duration.ofNanos(context.remainingNanos()));
   }
 
-  Connection owner() {
+  Connection connection() {
     return context.caller().connection();
   }
 
@@ -167,7 +167,7 @@ final class PendingTask {
     removeCancelListener.run();
     stopTimer.run();
     release();
-    owner().requestMemory().release(bytes);
+    connection().requestMemory().release(bytes);
     if (failure == null) {
       finalPayload.complete();
     } else {

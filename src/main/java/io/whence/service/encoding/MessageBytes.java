@@ -13,8 +13,8 @@ import java.util.Arrays;
 
 /**
  * Writes protobuf fields to a reusable, growing buffer. A method grows the buffer only if its
- * documentation states this. Before calling any other write method, reserve space with {@link #ensureCapacity}. Not
- * thread-safe.
+ * documentation states this. Before calling any other write method, reserve space with {@link
+ * #ensureCapacity}. Not thread-safe.
  */
 public final class MessageBytes {
   /** The maximum size of a tag and a varint, for field numbers below 16. */

@@ -41,8 +41,8 @@ final class CommitEncoder {
   }
 
   /**
-   * Encodes a {@link CommitOffsetResponse}. A batch contains the request's entries for one group, and
-   * {@code groupResults} has one element per batch, in the same order.
+   * Encodes a {@link CommitOffsetResponse}. A batch contains the request's entries for one group,
+   * and {@code groupResults} has one element per batch, in the same order.
    */
   EncodedMessage encodeResponse(List<GroupCommitResult> groupResults) {
     MessageBytes out = new MessageBytes();

@@ -179,7 +179,7 @@ public final class CommitHandler {
     if (cause instanceof WhenceException whenceError) {
       return whenceError;
     }
-    scope.listener().onFault(scope.rpc());
+    scope.listener().onInternalError(scope.rpc());
     LOG.errorf(cause, "commit failed: rpc=%s group=%s", scope.rpc(), batch.group());
     return CallErrors.internal();
   }

@@ -67,7 +67,7 @@ interface EpochEndOffsets {
         PeerReplicas.options(scope, IsolationLevel.READ_UNCOMMITTED, ScanLimits.DEFAULT)
             .withLocalOnly(true)
             .withoutIndexRequests();
-    return PartitionLookups.onCachedMetadata(source, options)
+    return PartitionLookups.openWithCachedMetadata(source, options)
         .run(
             List.copyOf(keys),
             Key::partition,

@@ -28,7 +28,7 @@ final class GroupChecks {
     for (int i = 0; i < queries.size(); i++) {
       GroupQuery query = queries.get(i);
       FieldPath field = FieldPath.of("queries", i);
-      requireStoredGroup(query.getGroup(), field.child("group"), source, scope);
+      validateGroupIdForReadOrDelete(query.getGroup(), field.child("group"), source, scope);
       if (query.getTopicsCount() == 0) {
         budget.add(1, field);
       }
@@ -43,7 +43,8 @@ final class GroupChecks {
    * Kafka brokers can store offsets under it. The exception is the embedded source (Whence's own
    * log storage), which requires a non-empty ID.
    */
-  static void requireStoredGroup(String group, FieldPath field, String source, CallScope scope) {
+  static void validateGroupIdForReadOrDelete(
+      String group, FieldPath field, String source, CallScope scope) {
     if (!group.isEmpty() || scope.source(source).kind() == SourceKind.EMBEDDED) {
       requireGroup(group, field);
     }

@@ -28,7 +28,8 @@ record GroupCommitResult(
   }
 
   /**
-   * Creates a result in which every entry has failed. Each entry's result reports the partition's unchanged committed offset.
+   * Creates a result in which every entry has failed. Each entry's result reports the partition's
+   * unchanged committed offset.
    */
   static GroupCommitResult rejected(
       List<CommitEntry> entries, Optional<Group> current, WhenceException rejection) {

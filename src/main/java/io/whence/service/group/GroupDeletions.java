@@ -27,7 +27,7 @@ public final class GroupDeletions {
   private GroupDeletions() {}
 
   public static Uni<DeleteGroupResponse> deleteGroup(DeleteGroupRequest request, CallScope scope) {
-    GroupChecks.requireStoredGroup(
+    GroupChecks.validateGroupIdForReadOrDelete(
         request.getGroup(), FieldPath.of("group"), request.getSource(), scope);
     GroupOffsets groups = scope.groupOffsets(scope.source(request.getSource()));
     return Uni.createFrom()
@@ -57,7 +57,7 @@ public final class GroupDeletions {
   }
 
   private static void check(DeleteOffsetRequest request, CallScope scope) {
-    GroupChecks.requireStoredGroup(
+    GroupChecks.validateGroupIdForReadOrDelete(
         request.getGroup(), FieldPath.of("group"), request.getSource(), scope);
     QueryChecks.requireNonEmpty(request.getTopicsList(), "topics");
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");

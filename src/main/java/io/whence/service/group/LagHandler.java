@@ -283,7 +283,7 @@ public final class LagHandler {
         statusCounts.merge(row.lag().status(), 1L, Long::sum);
         LagForecast forecast = measurement.forecast(selected.name(), partition, row.lag());
         var message = row.message().toBuilder();
-        LagProtos.addTo(message, forecast);
+        LagProtos.addForecast(message, forecast);
         selected.members().addTo(message, partition);
         result.addPartitions(message);
         // A partition requested twice has two results but counts once in the sum.

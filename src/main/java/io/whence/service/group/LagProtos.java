@@ -48,7 +48,7 @@ final class LagProtos {
     return result;
   }
 
-  static void addTo(PartitionLag.Builder result, LagForecast forecast) {
+  static void addForecast(PartitionLag.Builder result, LagForecast forecast) {
     result.setTrend(trend(forecast));
     forecast.windowMs().ifPresent(result::setTrendWindowMs);
     forecast.catchUpMs().ifPresent(result::setCatchUpMs);

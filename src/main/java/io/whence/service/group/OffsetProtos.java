@@ -114,12 +114,12 @@ final class OffsetProtos {
           .ifPresent(
               end -> result.setStatus(OffsetStatus.OFFSET_STATUS_TRUNCATED).setSafeNextOffset(end));
     }
-    committed.ifPresent(offset -> result.setCommitted(committed(group, offset)));
+    committed.ifPresent(offset -> result.setCommitted(committedOffsetProto(group, offset)));
     if (history > 0) {
       histories
           .computeIfAbsent(group.name(), this::history)
           .apply(new TopicPartition(topic, partition))
-          .forEach(change -> result.addHistory(change(change)));
+          .forEach(change -> result.addHistory(offsetChangeProto(change)));
     }
     return result.build();
   }
@@ -187,7 +187,7 @@ final class OffsetProtos {
     }
   }
 
-  private io.whence.v1.CommittedOffset committed(Group group, CommittedOffset offset) {
+  private io.whence.v1.CommittedOffset committedOffsetProto(Group group, CommittedOffset offset) {
     io.whence.v1.CommittedOffset.Builder proto =
         io.whence.v1.CommittedOffset.newBuilder()
             .setNextOffset(offset.nextOffset())
@@ -200,7 +200,7 @@ final class OffsetProtos {
     return proto.build();
   }
 
-  private static OffsetChange change(io.whence.commit.OffsetChange change) {
+  private static OffsetChange offsetChangeProto(io.whence.commit.OffsetChange change) {
     OffsetChange.Builder proto =
         OffsetChange.newBuilder()
             .setChangedAtMs(change.changedAtMs())

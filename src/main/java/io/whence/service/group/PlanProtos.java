@@ -46,7 +46,7 @@ final class PlanProtos {
     if (bounds != null) {
       proto.setBounds(Protos.bounds(bounds));
     }
-    PlannedOffset planned = reset.planned();
+    PlannedOffset planned = reset.target();
     if (planned != null) {
       proto.setPlannedOffset(planned.offset());
       RecordStamp record = planned.record();

@@ -117,8 +117,9 @@ public final class PlanResetHandler {
   }
 
   /**
-   * Computes the plan and stores it, so that any node of the Whence cluster can apply it. If another
-   * node serves a partition, that node pins (retains) one log snapshot for all of the plan's lookups.
+   * Computes the plan and stores it, so that any node of the Whence cluster can apply it. If
+   * another node serves a partition, that node pins (retains) one log snapshot for all of the
+   * plan's lookups.
    *
    * @param wholeTopics the topics that the request names without a partition list
    */

@@ -29,7 +29,7 @@ public final class ForwardedLookup implements SlicedTask<BytesValue> {
       PartitionResolver resolver,
       ForwardedTimestamps request,
       CallScope scope,
-      Workspaces workspaces) {
+      WorkspacePool workspaces) {
     // A call from another node can access only one source, so the source needs no name.
     source = scope.source("");
     topics = request.getTopicsList();

@@ -116,7 +116,7 @@ public final class HistogramHandler {
     // the snapshot. Otherwise, if the replica catches up between the two
     // reads, an outdated snapshot would be reported as current.
     long stalenessMs = allowsStale ? topic.currentStalenessMs(partitionNumber) : 0;
-    LogSnapshot staleSnapshot = allowsStale ? topic.expiredSnapshot(partitionNumber) : null;
+    LogSnapshot staleSnapshot = allowsStale ? topic.snapshotIfTooStale(partitionNumber) : null;
     if (staleSnapshot == null) {
       return result(
           partitionNumber,

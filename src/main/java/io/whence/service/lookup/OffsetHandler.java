@@ -54,7 +54,7 @@ public final class OffsetHandler {
         PeerReplicas.options(scope, isolation, ScanProtos.exactLimits(request.getScan()))
             .withLocalOnly(request.getLocalOnly());
     PartitionLookups lookups =
-        PartitionLookups.onCachedMetadata(scope.source(request.getSource()), options);
+        PartitionLookups.openWithCachedMetadata(scope.source(request.getSource()), options);
     return new Call(scope, lookups, isolation).respond(request.getQueriesList());
   }
 
@@ -136,8 +136,8 @@ public final class OffsetHandler {
 
     /**
      * Returns the rule that decides when the local replica must catch up with the partition leader.
-     * The replica must catch up if no record was found, because the leader may already have the record. Results from
-     * another Whence node are exempt, because that node applies the same rule.
+     * The replica must catch up if no record was found, because the leader may already have the
+     * record. Results from another Whence node are exempt, because that node applies the same rule.
      */
     private FreshnessRule<Lookup, OffsetAnswer> freshnessRule() {
       return FreshnessRule.when(

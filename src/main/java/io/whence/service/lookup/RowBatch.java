@@ -16,16 +16,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request may need a <i>confirmation</i>: it fetches the log end offsets from the partition
  * leaders and waits for Whence's local replicas to reach them. A partition that needs one is
- * <i>deferred</i>. A batch is resolved before the confirmation completes, so the result of a deferred
- * partition is provisional. A replica's <i>staleness</i> is the time since it was last confirmed.
+ * <i>deferred</i>. A batch is resolved before the confirmation completes, so the result of a
+ * deferred partition is provisional. A replica's <i>staleness</i> is the time since it was last
+ * confirmed.
  *
  * <p>Not thread-safe.
  */
 final class RowBatch {
   private final PartitionResolver resolver;
   private final PartitionReads reads;
+
   /** The reusable buffers of this request. */
   private final Workspace workspace;
+
   private final TimestampResults results;
   private final IsolationLevel isolation;
   private final boolean hasNoDuplicatePartitions;

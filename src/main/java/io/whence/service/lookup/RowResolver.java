@@ -125,7 +125,7 @@ final class RowResolver {
   }
 
   private boolean isProvisional(TopicReads topic, int partition) {
-    return topic.isDeferred(partition) && !reads.hasConfirmed();
+    return topic.isDeferred(partition) && !reads.isConfirmationComplete();
   }
 
   /** Returns whether any row is waiting for {@link #resolveOnBrokers}. */
@@ -148,7 +148,7 @@ final class RowResolver {
       // brokers.
       return false;
     }
-    if (!reads.hasConfirmed()) {
+    if (!reads.isConfirmationComplete()) {
       return query.topic().deferWithoutResult(partition);
     }
     if (brokerFallback == null) {

@@ -83,7 +83,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private final CallScope scope;
 
   /** A pool of workspaces. A workspace is a set of buffers that one request uses at a time. */
-  private final Workspaces workspaces;
+  private final WorkspacePool workspaces;
 
   private final LookupOptions options;
   private @Nullable RowBatch batch;
@@ -106,7 +106,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       PartitionResolver resolver,
       ResolveTimestampRequest request,
       CallScope scope,
-      Workspaces workspaces) {
+      WorkspacePool workspaces) {
     this.resolver = resolver;
     this.request = request;
     this.scope = scope;
@@ -135,7 +135,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       PartitionResolver resolver,
       StreamResolveTimestampRequest message,
       CallScope scope,
-      Workspaces workspaces) {
+      WorkspacePool workspaces) {
     if (!message.hasRequest()) {
       throw BadRequests.missing(FieldPath.of("request"), "specify the request");
     }
@@ -221,7 +221,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return write(slice) ? AdvanceStatus.DONE : AdvanceStatus.YIELD;
   }
 
-  /** Encodes the response. Returns false if the time slice ended before the response was complete. */
+  /**
+   * Encodes the response. Returns false if the time slice ended before the response was complete.
+   */
   private boolean write(TimeSlice slice) {
     if (writer == null) {
       requireWorkspace().tally().clear();
@@ -319,8 +321,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   /**
-   * Validates the request and acquires a workspace. Returns early
-   * if the task must yield or the topic metadata must be refreshed first.
+   * Validates the request and acquires a workspace. Returns early if the task must yield or the
+   * topic metadata must be refreshed first.
    */
   private AdvanceStatus prepare(TimeSlice slice) {
     if (mustYieldForLargeBuffers(request.getQueriesCount())
@@ -341,7 +343,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     }
     workspace = workspaces.acquire();
     workspace.results().reset(queries.partitionCount());
-    reads().useTable(requireWorkspace().snapshots(), queries.partitionCount());
+    reads().useSnapshotTable(requireWorkspace().snapshots(), queries.partitionCount());
     Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
     router = cluster == null ? null : new TimestampRouter(cluster, reads());
     IsolationLevel isolation = options.isolation();
@@ -466,7 +468,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   private PartitionLookups lookups() {
     if (lookups == null) {
-      lookups = PartitionLookups.onCachedMetadata(scope.source(request.getSource()), options);
+      lookups = PartitionLookups.openWithCachedMetadata(scope.source(request.getSource()), options);
     }
     return lookups;
   }

@@ -49,9 +49,7 @@ record TimestampProtocol(ResolveTimestampRequest original)
    */
   record Partition(TopicInfo topic, int number, List<Member> replicas, List<Row> rows) {}
 
-  /**
-   * The peer's result for one row. Its fields are stored at {@code index} in the column arrays.
-   */
+  /** The peer's result for one row. Its fields are stored at {@code index} in the column arrays. */
   record PeerRowResult(TimestampColumns columns, int index) {
     boolean isFailed() {
       return columns.getOutcomeValue(index) == Outcome.OUTCOME_FAILED_VALUE;

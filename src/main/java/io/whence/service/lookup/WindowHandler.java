@@ -48,8 +48,10 @@ public final class WindowHandler {
     if (request.hasMaxStalenessMs()) {
       long limitMs = QueryChecks.requireValidMaxStaleness(request.getMaxStalenessMs());
       check = new MetadataCheck(limitMs, true);
-      // Staleness is the time since the last check with Kafka. The limit always applies to the topic
-      // metadata, but it applies to the local replica only if local_only is set. Without local_only,
+      // Staleness is the time since the last check with Kafka. The limit always applies to the
+      // topic
+      // metadata, but it applies to the local replica only if local_only is set. Without
+      // local_only,
       // the lookup waits for the replica to reach the leader's log end, so it cannot be stale. A
       // source that consists of read-only log files has no leader and is never stale.
       options = request.getLocalOnly() ? options.withMaxStalenessMs(limitMs) : options;

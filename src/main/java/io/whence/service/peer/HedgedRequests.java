@@ -202,7 +202,7 @@ public final class HedgedRequests<K, V> {
       results.add(Optional.ofNullable(request.result));
       incompleteCount += request.hasCompleteResult ? 0 : 1;
     }
-    peers.listener().onUnserved(source.name(), incompleteCount);
+    peers.listener().onUnservedPartitions(source.name(), incompleteCount);
     return results;
   }
 }

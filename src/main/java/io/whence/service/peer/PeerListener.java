@@ -17,7 +17,7 @@ public interface PeerListener {
   default void onHedge(String source) {}
 
   /** Reports the number of partitions in a request that no peer could serve. */
-  default void onUnserved(String source, int partitionCount) {}
+  default void onUnservedPartitions(String source, int partitionCount) {}
 
   /** Reports the number of nodes that are currently failing their pings. */
   default void onUnreachable(String source, int nodeCount) {}

@@ -25,13 +25,13 @@ public final class Peers implements AutoCloseable {
    */
   public static final Peers NONE = new Peers(null, PeerListener.NOOP, Duration.ZERO);
 
-  private static final int MAX_WAITS = 512;
+  private static final int MAX_WAITING_CALLS = 512;
 
   /**
    * Limits the number of calls that are waiting for a peer. Calls that wait for a broker have a
    * separate limit, so that a hung broker cannot block lookups that peers serve from memory.
    */
-  final Semaphore waitPermits = new Semaphore(MAX_WAITS);
+  final Semaphore waitPermits = new Semaphore(MAX_WAITING_CALLS);
 
   private final PeerChannel.@Nullable Factory channels;
   private final PeerListener listener;
@@ -128,9 +128,9 @@ public final class Peers implements AutoCloseable {
   }
 
   /**
-   * Notifies the peers of the topics that were recently queried on this node. In the request, {@code
-   * delayed} marks it as a report of earlier queries, and {@code prime_only} means that the brokers
-   * served the query, so the peer only records it and does not start the index yet.
+   * Notifies the peers of the topics that were recently queried on this node. In the request,
+   * {@code delayed} marks it as a report of earlier queries, and {@code prime_only} means that the
+   * brokers served the query, so the peer only records it and does not start the index yet.
    */
   private void sendNotices(OnDemandIndex index, List<Peer> peers) {
     for (OnDemandIndex.Notice notice : index.drainNotices()) {

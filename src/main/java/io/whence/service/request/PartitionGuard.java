@@ -64,7 +64,7 @@ public final class PartitionGuard {
     } catch (WhenceException e) {
       return toErrorResult.apply(queryError(e));
     } catch (RuntimeException e) {
-      scope.listener().onFault(scope.rpc());
+      scope.listener().onInternalError(scope.rpc());
       LOG.errorf(e, "group failed: rpc=%s group=%s", scope.rpc(), group);
       return toErrorResult.apply(CallErrors.partitionError(CallErrors.internal()));
     }
@@ -76,7 +76,7 @@ public final class PartitionGuard {
     if (failure instanceof WhenceException whenceException) {
       return CallErrors.partitionError(whenceException);
     }
-    scope.listener().onFault(scope.rpc());
+    scope.listener().onInternalError(scope.rpc());
     LOG.errorf(
         failure, "partition failed: rpc=%s topic=%s partition=%d", scope.rpc(), topic, partition);
     return CallErrors.partitionError(CallErrors.internal());

@@ -14,10 +14,10 @@ import java.util.Optional;
  * Converts the times in a request to epoch milliseconds. Immutable.
  *
  * @param serverTimeMs the server's clock when the request arrived
- * @param allowUnusual whether to accept epoch milliseconds that appear to be in another unit, such
- *     as seconds
+ * @param skipEpochUnitCheck whether to accept epoch milliseconds that appear to be in another unit,
+ *     such as seconds
  */
-public record TimePoints(long serverTimeMs, boolean allowUnusual) {
+public record TimePoints(long serverTimeMs, boolean skipEpochUnitCheck) {
 
   /** Converts a time, or throws {@code INVALID_TIME} if it is invalid. */
   public long epochMs(TimePoint point, Rounding rounding, FieldPath field) {
@@ -35,7 +35,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
   }
 
   private long requireMilliseconds(long value, FieldPath field) {
-    Optional<String> problem = allowUnusual ? Optional.empty() : EpochUnits.problem(value);
+    Optional<String> problem = skipEpochUnitCheck ? Optional.empty() : EpochUnits.problem(value);
     if (problem.isPresent()) {
       throw BadRequests.invalidTime(
           field, value, problem.get() + "; or set allow_unusual_time to use it as it is");

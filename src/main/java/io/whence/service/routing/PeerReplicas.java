@@ -26,8 +26,8 @@ import java.util.Set;
 
 /**
  * Batches a request's searches of partitions that are hosted on other Whence nodes (peers). A
- * <i>round</i> is one exchange in which the queued searches are sent to the peers and their results are
- * received. Not thread-safe.
+ * <i>round</i> is one exchange in which the queued searches are sent to the peers and their results
+ * are received. Not thread-safe.
  */
 public final class PeerReplicas implements PeerViews {
   private final Peers peers;
@@ -72,8 +72,8 @@ public final class PeerReplicas implements PeerViews {
 
   /**
    * Returns views for searches that depend on earlier results. The peer pins (retains) its log
-   * snapshot between rounds. After the last search, the caller must call {@link #resetIfSnapshotLost} to
-   * check that no snapshot was lost.
+   * snapshot between rounds. After the last search, the caller must call {@link
+   * #resetIfSnapshotLost} to check that no snapshot was lost.
    */
   public static PeerViews pinned(Peers peers) {
     return new PeerReplicas(peers, Mode.PINNED);
@@ -171,7 +171,7 @@ public final class PeerReplicas implements PeerViews {
   }
 
   @Override
-  public boolean resetIfSnapshotLost() {
+  public boolean discardViewsIfSnapshotLost() {
     if (logs.values().stream()
         .flatMap(byPartition -> byPartition.values().stream())
         .noneMatch(PeerLog::isSnapshotLost)) {

@@ -46,8 +46,8 @@ import java.util.stream.IntStream;
  * depends on the log end, the handler first waits for the replica to catch up with the partition
  * leader.
  *
- * <p>The requesting node can have the log snapshots <i>pinned</i> (retained for a limited time), and
- * then search the same snapshots again by sending their pin ID. A pin ID of 0 means that no
+ * <p>The requesting node can have the log snapshots <i>pinned</i> (retained for a limited time),
+ * and then search the same snapshots again by sending their pin ID. A pin ID of 0 means that no
  * snapshot is pinned.
  *
  * <p>The handler never reads records from the brokers. Such reads count against a per-request byte
@@ -88,7 +88,7 @@ public final class SearchHandler {
               PeerViews.NONE,
               scope.brokerWait());
       lookups =
-          PartitionLookups.onCachedMetadata(
+          PartitionLookups.openWithCachedMetadata(
               scope.source(""),
               options.withLocalOnly(request.getLocalOnly()).withoutIndexRequests());
       reads = lookups.reads();

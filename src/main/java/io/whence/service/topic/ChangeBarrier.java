@@ -85,7 +85,8 @@ public record ChangeBarrier<Q extends Message>(
     try {
       return KafkaWait.begin();
     } catch (WhenceException overloaded) {
-      // Too many workers are already waiting for Kafka. Wait anyway, without letting the worker pool
+      // Too many workers are already waiting for Kafka. Wait anyway, without letting the worker
+      // pool
       // run another task in the meantime, because a completed write must not be reported as
       // rejected.
       return null;

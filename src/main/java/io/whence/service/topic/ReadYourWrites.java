@@ -49,7 +49,7 @@ final class ReadYourWrites {
                             PeerViews.NONE,
                             wait)
                         .withoutIndexRequests();
-                PartitionLookups lookups = PartitionLookups.onCachedMetadata(source, options);
+                PartitionLookups lookups = PartitionLookups.openWithCachedMetadata(source, options);
                 // The search itself does nothing. Its freshness rule makes the lookup wait for the
                 // replicas to catch up.
                 return lookups.run(

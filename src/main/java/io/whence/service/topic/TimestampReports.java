@@ -55,9 +55,9 @@ final class TimestampReports {
     TimestampReport.Builder report =
         TimestampReport.newBuilder()
             .setRecordCount(survey.recordCount())
-            .setFuture(proto(survey.future()))
-            .setMissing(proto(survey.missing()))
-            .setDisordered(proto(survey.outOfOrder()))
+            .setFuture(toProto(survey.future()))
+            .setMissing(toProto(survey.missing()))
+            .setDisordered(toProto(survey.outOfOrder()))
             .setMaxDisorderMs(survey.maxOutOfOrderMs());
     retention
         .firstBlockingOffset(log.segments(), scope.serverTimeMs())
@@ -84,7 +84,7 @@ final class TimestampReports {
     }
   }
 
-  private static UnusualRecords proto(io.whence.model.UnusualRecords records) {
+  private static UnusualRecords toProto(io.whence.model.UnusualRecords records) {
     UnusualRecords.Builder proto = UnusualRecords.newBuilder().setCount(records.count());
     records.first().ifPresent(first -> proto.setFirst(Protos.record(first)));
     records.last().ifPresent(last -> proto.setLast(Protos.record(last)));

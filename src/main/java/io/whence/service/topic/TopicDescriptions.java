@@ -57,7 +57,7 @@ public final class TopicDescriptions {
     }
     if (request.getCheckWritable()) {
       Map<String, String> settings =
-          scope.writer(request.getSource()).appendSettings(request.getTopic());
+          scope.writer(request.getSource()).fetchAppendSettings(request.getTopic());
       // A producer that partitions by key needs the current partition count.
       return PartitionLookups.checkTopics(
               scope.source(request.getSource()),

@@ -85,8 +85,7 @@ record WatchPlan(
 
   /**
    * If the source replicates a Kafka cluster, refreshes any outdated topic metadata from the
-   * brokers. This blocks the
-   * worker thread only for a topic that has not been queried recently.
+   * brokers. This blocks the worker thread only for a topic that has not been queried recently.
    */
   private static void checkTopics(
       WatchTimestampRequest request, LogSource source, CallScope scope) {

@@ -16,7 +16,7 @@ final class BrokerLimitations {
   private final String source;
   private final KafkaTopicCache topics;
   private final BooleanSupplier fetchesByName;
-  private final Compactions compactions;
+  private final CompactionMonitor compactions;
 
   /** The kinds of warning that have already been logged. */
   private final Set<String> loggedKinds = ConcurrentHashMap.newKeySet();
@@ -25,7 +25,7 @@ final class BrokerLimitations {
       String source,
       KafkaTopicCache topics,
       BooleanSupplier fetchesByName,
-      Compactions compactions) {
+      CompactionMonitor compactions) {
     this.source = source;
     this.topics = topics;
     this.fetchesByName = fetchesByName;
@@ -33,7 +33,8 @@ final class BrokerLimitations {
   }
 
   List<String> warnings() {
-    return Stream.of(topicIdWarning(), replicationWarning(), compactions.sizeWarning())
+    return Stream.of(
+            topicIdWarning(), replicationWarning(), compactions.logSizesUnavailableWarning())
         .flatMap(Optional::stream)
         .toList();
   }
@@ -69,7 +70,7 @@ final class BrokerLimitations {
   void log() {
     log("topic IDs", topicIdWarning());
     log("replication", replicationWarning());
-    log("log sizes", compactions.sizeWarning());
+    log("log sizes", compactions.logSizesUnavailableWarning());
   }
 
   private void log(String kind, Optional<String> warning) {

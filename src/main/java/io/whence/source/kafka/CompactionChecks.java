@@ -185,13 +185,16 @@ final class CompactionChecks {
               requireValue(fetched, replica),
               awaitEndOffset(Objects.requireNonNull(responses.get(replica.partition())))));
     }
-    boolean hadConcurrentWrites = measurements.values().stream().anyMatch(SizeMeasurement::isBusy);
+    boolean hadConcurrentWrites =
+        measurements.values().stream().anyMatch(SizeMeasurement::hadConcurrentWrites);
     fetcher.sleep(hadConcurrentWrites ? IN_FLIGHT_WAIT_MS : 0);
     Map<FollowedPartition, Check> checks = new HashMap<>();
     measurements.forEach(
         (replica, measurement) -> {
           long inFlight =
-              hadConcurrentWrites ? replica.fetchProgress().bytes() - measurement.fetched().bytes() : 0;
+              hadConcurrentWrites
+                  ? replica.fetchProgress().bytes() - measurement.fetched().bytes()
+                  : 0;
           checks.put(
               replica, new Check(requireValue(states, replica), measurement, inFlight, roundNanos));
         });
@@ -225,7 +228,7 @@ final class CompactionChecks {
       state.previousSize = null;
     }
     state.firstOffset = firstOffset;
-    if (state.deferrals + 1 < state.backoff.busyIntervals()
+    if (state.deferrals + 1 < state.backoff.intervalsDuringWrites()
         && check
             .measurement()
             .suggestsNothingRemovedSince(state.previousSize, state.inFlightBytes)) {

@@ -133,7 +133,9 @@ final class CompactionFetcher {
 
   private void recordDownload(long bytes) {
     verifiedTopicIds.clear();
-    resumeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(charge(bandwidth, bytes));
+    resumeNanos =
+        System.nanoTime()
+            + TimeUnit.MILLISECONDS.toNanos(recordDownloadAndGetPauseMs(bandwidth, bytes));
   }
 
   /**
@@ -142,7 +144,7 @@ final class CompactionFetcher {
    * limit requires a longer pause, the other downloads wait longer instead, so the total rate stays
    * within the limit.
    */
-  static long charge(Bandwidth bandwidth, long bytes) {
+  static long recordDownloadAndGetPauseMs(Bandwidth bandwidth, long bytes) {
     long maxPauseMs =
         TimeUnit.SECONDS.toMillis(BANDWIDTH_DIVISOR * bytes) / bandwidth.bytesPerSecond();
     return Math.min(bandwidth.recordDownload(bytes), maxPauseMs);

@@ -36,7 +36,7 @@ final class CompactionPass implements LeaderRecords {
   CompactionPass(FollowedPartition replica, CompactionFetcher fetcher) {
     this.replica = replica;
     this.fetcher = fetcher;
-    this.initialTruncationCount = replica.truncations();
+    this.initialTruncationCount = replica.truncationCount();
     this.firstOffset = replica.log().firstOffset();
   }
 
@@ -118,6 +118,6 @@ final class CompactionPass implements LeaderRecords {
   /** Returns whether the replica was not truncated and the topic not recreated during this pass. */
   @Override
   public boolean isFromReplicatedLog() throws IOException {
-    return initialTruncationCount == replica.truncations() && fetcher.isSameTopic(replica);
+    return initialTruncationCount == replica.truncationCount() && fetcher.isSameTopic(replica);
   }
 }

@@ -39,21 +39,21 @@ final class DeletedTopicCleaner {
   private static final int ABSENCES_UNTIL_DELETED = 2;
 
   private final Path directory;
-  private final Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> ids;
+  private final Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> topicIdLookup;
   private final Duration timeout;
   private final Map<TopicId, Integer> absenceCounts = new HashMap<>();
   private Set<TopicId> topicsAtStartup = Set.of();
   private boolean isSameCluster;
 
   /**
-   * @param ids requests the current topic ID for each of the given topic names
+   * @param topicIdLookup requests the current topic ID for each of the given topic names
    */
   DeletedTopicCleaner(
       Path directory,
-      Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> ids,
+      Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> topicIdLookup,
       Duration timeout) {
     this.directory = directory;
-    this.ids = ids;
+    this.topicIdLookup = topicIdLookup;
     this.timeout = timeout;
   }
 
@@ -69,7 +69,7 @@ final class DeletedTopicCleaner {
    *     replicated
    * @throws IOException if a deletion failed; the next call retries it
    */
-  void check(Set<TopicId> liveTopics) throws IOException, InterruptedException {
+  void removeDeletedReplicas(Set<TopicId> liveTopics) throws IOException, InterruptedException {
     isSameCluster |= topicsAtStartup.stream().anyMatch(liveTopics::contains);
     Map<TopicId, String> names = new HashMap<>();
     for (TopicId id : topicIdsOnDisk()) {
@@ -94,7 +94,8 @@ final class DeletedTopicCleaner {
     if (names.isEmpty()) {
       return deleted;
     }
-    Map<String, CompletableFuture<TopicId>> responses = ids.apply(new HashSet<>(names.values()));
+    Map<String, CompletableFuture<TopicId>> responses =
+        topicIdLookup.apply(new HashSet<>(names.values()));
     for (Map.Entry<TopicId, String> each : names.entrySet()) {
       if (isDeleted(
           each.getKey(), Objects.requireNonNull(responses.get(each.getValue()), "an id"))) {

@@ -29,8 +29,8 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
   default void taskFailed(String source, RuntimeException failure) {}
 
   /**
-   * Records were removed from a replica by a compaction check, which rereads a partition to find the
-   * records that Kafka's log cleaner has removed from the leader.
+   * Records were removed from a replica by a compaction check, which rereads a partition to find
+   * the records that Kafka's log cleaner has removed from the leader.
    */
   default void compactedRecordsRemoved(String source, TopicPartition partition, long recordCount) {}
 

@@ -44,8 +44,7 @@ record KafkaIndexControl(
     try {
       onDemand.start(servedTopics.require(topic), fromMs);
     } catch (IOException e) {
-      throw StorageFailures.of(
-          e, "store the index start time of topic '" + topic + "'", directory);
+      throw StorageFailures.of(e, "store the index start time of topic '" + topic + "'", directory);
     }
   }
 

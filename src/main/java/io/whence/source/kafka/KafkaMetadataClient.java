@@ -205,7 +205,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   @Override
   public Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds(
       Collection<String> topics) {
-    return describe(topics, KafkaMetadataClient::nodes);
+    return describe(topics, KafkaMetadataClient::leaderIdsByPartition);
   }
 
   @Override
@@ -231,7 +231,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     return responses;
   }
 
-  private static Map<Integer, Integer> nodes(TopicDescription topic) {
+  private static Map<Integer, Integer> leaderIdsByPartition(TopicDescription topic) {
     Map<Integer, Integer> leaderByPartition = new HashMap<>();
     for (TopicPartitionInfo partition : topic.partitions()) {
       Node leader = partition.leader();

@@ -114,7 +114,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final TopicRefresh refresh;
   private final MetadataChecks metadataChecks;
 
-  private final Compactions compactions;
+  private final CompactionMonitor compactions;
 
   private final DelayedDeleter deleter;
   private final FollowingHealth health;
@@ -155,7 +155,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
     this.tasks = newTasks();
     this.bandwidth = newBandwidth();
-    this.indexDemand = newDemand();
+    this.indexDemand = newIndexDemand();
     // The "lanes" setting is the number of replica fetchers.
     this.fetchers = startFetchers(processLock == null ? 0 : options.lanes());
     this.configuredStart = startOffsets(options.limits().clamp(options.start()));
@@ -165,10 +165,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.filter = new TopicFilter(name, options.topics(), membership);
     this.refresh = newRefresh();
     this.compactions =
-        new Compactions(name, topics::partitions, admin, options, bandwidth, downloads);
+        new CompactionMonitor(name, topics::partitions, admin, options, bandwidth, downloads);
     this.limitations = new BrokerLimitations(name, topics, fetchers::fetchesByName, compactions);
     this.indexer = newIndexer();
-    this.metadataChecks = newChecks();
+    this.metadataChecks = newMetadataChecks();
     this.servedTopics = new ServedTopics(topics, filter, refresh, resolver, metadataChecks);
     this.recordReads = newRecordReads();
     this.forecast = new DownloadForecast(name, admin.partitionQueries(), indexDemand, options);
@@ -188,7 +188,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return new Bandwidth(options.limits().backgroundRate(options.start()), System::nanoTime);
   }
 
-  private IndexDemand newDemand() {
+  private IndexDemand newIndexDemand() {
     return new IndexDemand(
         options.directory(), options.start(), options.limits(), options.resources().clock());
   }
@@ -268,7 +268,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         name, options, () -> admin.topics(filter), topics, resolver, deletedTopics);
   }
 
-  private MetadataChecks newChecks() {
+  private MetadataChecks newMetadataChecks() {
     MetadataChecks created =
         new MetadataChecks(
             topics,
@@ -336,8 +336,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   /**
    * Creates the replica for an opened log. If the source indexes all topics from startup ({@link
-   * StartPoint#isEager}), a partition that was created after the first topic listing is replicated from its earliest
-   * offset, regardless of the configured start point.
+   * StartPoint#isEager}), a partition that was created after the first topic listing is replicated
+   * from its earliest offset, regardless of the configured start point.
    */
   private FollowedPartition createReplica(TopicId id, FollowedLog log) {
     boolean usesConfiguredStart =

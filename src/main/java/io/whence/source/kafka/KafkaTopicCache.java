@@ -291,7 +291,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     retire(id);
     FollowedTopic topic = topics.get(name);
     if (topic != null && topic.id().equals(id)) {
-      topic.status().invalidate(topic.deleted(), System.nanoTime());
+      topic.status().invalidate(topic.topicDeletedError(), System.nanoTime());
       publish(name, null);
       Map<String, WhenceException> topicFailures = new TreeMap<>(failures);
       runAndRecordFailure(topicFailures, name, id, DELETE, () -> delete(topic));
@@ -315,7 +315,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     FollowedTopic cached = topics.get(name);
     FollowedTopic old = cached == null || cached.id().equals(metadata.id()) ? null : cached;
     if (old != null) {
-      old.status().invalidate(old.recreatedAs(metadata.id()), System.nanoTime());
+      old.status().invalidate(old.topicRecreatedError(metadata.id()), System.nanoTime());
       retire(old.id());
     } else if (cached != null && cached.count() >= metadata.partitionCount()) {
       cached.status().confirm(metadata.asOfNanos());

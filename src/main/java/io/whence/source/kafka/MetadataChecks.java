@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A check is <em>optional</em> if the client request can use the cached metadata when the check
  * fails (see {@link MetadataCheck#required}).
  *
- * <p>A second thread applies metadata changes to the cache, because opening a large topic's replicas must not delay the
- * checks of other topics.
+ * <p>A second thread applies metadata changes to the cache, because opening a large topic's
+ * replicas must not delay the checks of other topics.
  *
  * <p>Thread-safe. Queueing a check never blocks.
  */
@@ -159,8 +159,8 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * Called whenever a Kafka response contains metadata for a topic. If the topic ID shows that
-   * the topic was recreated, the old topic immediately stops being served.
+   * Called whenever a Kafka response contains metadata for a topic. If the topic ID shows that the
+   * topic was recreated, the old topic immediately stops being served.
    */
   void onTopicMetadata(String name, TopicId id, int partitionCount) {
     FollowedTopic cached = topics.find(name).orElse(null);
@@ -178,7 +178,7 @@ final class MetadataChecks implements AutoCloseable {
     if (cached == null || id.equals(cached.id()) || id.isPlaceholder() || topics.isRetired(id)) {
       return false;
     }
-    cached.status().invalidate(cached.recreatedAs(id), System.nanoTime());
+    cached.status().invalidate(cached.topicRecreatedError(id), System.nanoTime());
     return true;
   }
 
@@ -367,7 +367,7 @@ final class MetadataChecks implements AutoCloseable {
     topics
         .find(name)
         .filter(cached -> !cached.status().isNew(now))
-        .ifPresent(cached -> cached.status().invalidate(cached.deleted(), now));
+        .ifPresent(cached -> cached.status().invalidate(cached.topicDeletedError(), now));
     check.complete(null);
   }
 

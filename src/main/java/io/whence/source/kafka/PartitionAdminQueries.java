@@ -37,8 +37,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the admin requests that are used to detect compaction and to estimate the download size for indexing a topic. Each request has a
- * timeout, and a result omits the topics or partitions that failed. Thread-safe.
+ * Sends the admin requests that are used to detect compaction and to estimate the download size for
+ * indexing a topic. Each request has a timeout, and a result omits the topics or partitions that
+ * failed. Thread-safe.
  */
 final class PartitionAdminQueries {
   private final ReconnectingAdmin admin;

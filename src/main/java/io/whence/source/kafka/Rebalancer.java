@@ -55,7 +55,7 @@ final class Rebalancer {
   private volatile @Nullable Placement appliedPlacement;
   private volatile boolean hasServed;
 
-  private Map<TopicId, Long> mergedOnDemandIndexes = Map.of();
+  private Map<TopicId, Long> mergedIndexStartTimes = Map.of();
 
   /** When to next delete unassigned replicas and store the roster; null if neither is needed. */
   private @Nullable Deadline nextCleanup;
@@ -65,7 +65,7 @@ final class Rebalancer {
    * tracks which topics should be indexed, and from which time.
    */
   record SourceComponents(
-      KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
+      KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand indexDemand) {}
 
   Rebalancer(
       String source,
@@ -86,14 +86,14 @@ final class Rebalancer {
             membership,
             clients::settings,
             resources.clock(),
-            () -> components.demand().export(components.topics().all().values()),
+            () -> components.indexDemand().export(components.topics().all().values()),
             resources.events());
     this.rosterFile =
         options.start() instanceof StartPoint.Never
             ? Optional.empty()
             : Optional.of(new RosterFile(options.directory(), membership.name()));
     this.membershipTask = new BackgroundTask(resources.threads(), this::runMembership);
-    this.placementTask = new BackgroundTask(resources.threads(), this::run);
+    this.placementTask = new BackgroundTask(resources.threads(), this::runPlacement);
   }
 
   /**
@@ -128,8 +128,8 @@ final class Rebalancer {
 
   /**
    * Returns the source's health. Once the source has served requests, replicas that are still
-   * catching up no longer affect its health. They affect it before then only if the source is eager, which
-   * means that it indexes all topics from startup.
+   * catching up no longer affect its health. They affect it before then only if the source is
+   * eager, which means that it indexes all topics from startup.
    */
   SourceHealth health(FollowingHealth health) {
     TopicRefresh refresh = sourceComponents.refresh();
@@ -161,7 +161,7 @@ final class Rebalancer {
     cluster.run(membershipTask);
   }
 
-  private void run() throws InterruptedException {
+  private void runPlacement() throws InterruptedException {
     while (placementTask.pause(INTERVAL)) {
       try {
         if (sourceComponents.refresh().isInitialized()) {
@@ -214,10 +214,12 @@ final class Rebalancer {
    */
   @SuppressWarnings("ReferenceEquality")
   private void mergeOnDemandIndexes() {
-    Map<TopicId, Long> indexStartTimes = cluster.demand();
-    if (indexStartTimes != mergedOnDemandIndexes) {
-      sourceComponents.demand().merge(sourceComponents.topics().all().values(), indexStartTimes);
-      mergedOnDemandIndexes = indexStartTimes;
+    Map<TopicId, Long> indexStartTimes = cluster.indexStartTimes();
+    if (indexStartTimes != mergedIndexStartTimes) {
+      sourceComponents
+          .indexDemand()
+          .merge(sourceComponents.topics().all().values(), indexStartTimes);
+      mergedIndexStartTimes = indexStartTimes;
     }
   }
 

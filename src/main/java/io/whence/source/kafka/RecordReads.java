@@ -33,7 +33,7 @@ final class RecordReads {
   private final KafkaMetadataClient admin;
   private final MetadataChecks checks;
   private final KafkaOptions.Timing timing;
-  private final LongConsumer onBytes;
+  private final LongConsumer onBytesDownloaded;
   private final KafkaRecordReader reader;
 
   RecordReads(
@@ -42,13 +42,14 @@ final class RecordReads {
       KafkaMetadataClient admin,
       MetadataChecks checks,
       KafkaOptions.Timing timing,
-      LongConsumer onBytes) {
+      LongConsumer onBytesDownloaded) {
     this.servedTopics = servedTopics;
     this.admin = admin;
     this.checks = checks;
     this.timing = timing;
-    this.onBytes = onBytes;
-    this.reader = new KafkaRecordReader(source, admin.clients(), timing.request(), onBytes);
+    this.onBytesDownloaded = onBytesDownloaded;
+    this.reader =
+        new KafkaRecordReader(source, admin.clients(), timing.request(), onBytesDownloaded);
   }
 
   LogSnapshot snapshot(TopicPartition partition, Cancellation cancellation) {
@@ -62,19 +63,20 @@ final class RecordReads {
   RecordScan scan(
       List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
     Map<String, KafkaPartition> byTopic = new HashMap<>();
-    ranges.forEach(range -> byTopic.put(range.partition().topic(), identify(range.partition())));
+    ranges.forEach(
+        range -> byTopic.put(range.partition().topic(), requirePartition(range.partition())));
     return new ConsumerScan(
         admin.clients().settings(),
         timing.request(),
         ranges,
         isolation,
         () -> requireSameTopics(byTopic.values(), cancellation),
-        onBytes,
+        onBytesDownloaded,
         cancellation);
   }
 
   List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    KafkaPartition partition = identify(range.partition());
+    KafkaPartition partition = requirePartition(range.partition());
     try (KafkaWait unused = KafkaWait.begin()) {
       try {
         List<StoredRecord> records =
@@ -103,7 +105,7 @@ final class RecordReads {
     partitions.forEach(partition -> LeaderResponses.requireSameTopic(partition, ids));
   }
 
-  private KafkaPartition identify(TopicPartition partition) {
-    return servedTopics.require(partition.topic()).identify(partition.partition());
+  private KafkaPartition requirePartition(TopicPartition partition) {
+    return servedTopics.require(partition.topic()).partitionIdentifier(partition.partition());
   }
 }

@@ -2,9 +2,8 @@ package io.whence.source.kafka;
 
 /**
  * Computes the delay between rereads of a compacted partition. A reread fetches the partition again
- * to find the records that compaction removed. The delay doubles after each reread that finds
- * none. All delays are multiples of the interval at which Whence checks for compaction. Not
- * thread-safe.
+ * to find the records that compaction removed. The delay doubles after each reread that finds none.
+ * All delays are multiples of the interval at which Whence checks for compaction. Not thread-safe.
  */
 final class RereadBackoff {
   /**
@@ -42,7 +41,7 @@ final class RereadBackoff {
   }
 
   /** Returns the delay until the next reread of a busy partition. */
-  int busyIntervals() {
+  int intervalsDuringWrites() {
     return Math.min(MAX_INTERVALS, BUSY_INTERVALS * Math.max(1, delayIntervals / 2));
   }
 }

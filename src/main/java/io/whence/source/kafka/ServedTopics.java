@@ -10,7 +10,8 @@ import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Looks up the topics of a Kafka source by name. If the source does not serve a topic, {@link #require} throws an error that explains why. Thread-safe.
+ * Looks up the topics of a Kafka source by name. If the source does not serve a topic, {@link
+ * #require} throws an error that explains why. Thread-safe.
  */
 record ServedTopics(
     KafkaTopicCache topics,

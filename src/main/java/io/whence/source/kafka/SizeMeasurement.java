@@ -34,7 +34,7 @@ record SizeMeasurement(Optional<LeaderSize> size, FetchProgress fetched, long en
   }
 
   /** Returns whether records were written during the measurement, which makes it imprecise. */
-  boolean isBusy() {
+  boolean hadConcurrentWrites() {
     return size.isPresent() && endOffset > fetched.endOffset();
   }
 
@@ -52,7 +52,7 @@ record SizeMeasurement(Optional<LeaderSize> size, FetchProgress fetched, long en
       return false;
     }
     long growthBytes = size.get().sizeBytes() - before.size.get().sizeBytes();
-    return isBusy()
+    return hadConcurrentWrites()
         && size.get().leaderId() == before.size.get().leaderId()
         && growthBytes + inFlightBytes >= fetched.bytes() - before.fetched.bytes();
   }

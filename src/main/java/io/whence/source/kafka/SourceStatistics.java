@@ -26,7 +26,7 @@ final class SourceStatistics implements KafkaStatistics {
   private static final Duration ACTIVITY_CACHE_TTL = Duration.ofSeconds(30);
 
   private final KafkaTopicCache topics;
-  private final IndexDemand demand;
+  private final IndexDemand indexDemand;
   private final DownloadLedger downloads;
   private final TopicSurvey survey;
   private final ReportThreads threads;
@@ -47,7 +47,7 @@ final class SourceStatistics implements KafkaStatistics {
       ReportThreads threads,
       InstantSource clock) {
     this.topics = topics;
-    this.demand = indexDemand;
+    this.indexDemand = indexDemand;
     this.downloads = downloads;
     this.survey = survey;
     this.threads = threads;
@@ -66,7 +66,7 @@ final class SourceStatistics implements KafkaStatistics {
     // Whence.
     return topics
         .find(topic)
-        .filter(found -> demand.includes(found.id()))
+        .filter(found -> indexDemand.includes(found.id()))
         .filter(
             found ->
                 !found.isIndexed()

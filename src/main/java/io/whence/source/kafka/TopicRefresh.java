@@ -160,7 +160,7 @@ final class TopicRefresh implements AutoCloseable {
     listing.values().forEach(topic -> liveTopicIds.add(topic.id()));
     topics.all().values().forEach(topic -> liveTopicIds.add(topic.id()));
     try {
-      deletedTopics.check(liveTopicIds);
+      deletedTopics.removeDeletedReplicas(liveTopicIds);
       return null;
     } catch (IOException e) {
       return "cannot remove the local replicas of deleted topics: " + e;

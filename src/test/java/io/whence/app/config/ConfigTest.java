@@ -188,8 +188,7 @@ class ConfigTest {
     "-1h, false",
     "7 days, false",
   })
-  void kafkaSourceStartSetting_acceptsDurationOrKeyword(
-      String start, boolean isValid) {
+  void kafkaSourceStartSetting_acceptsDurationOrKeyword(String start, boolean isValid) {
     List<String> problems =
         ConfigChecks.problems(
             config(

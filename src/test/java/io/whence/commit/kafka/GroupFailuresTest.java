@@ -108,13 +108,13 @@ class GroupFailuresTest {
   void whenceException_isPassedThrough() {
     WhenceException original = WhenceException.of(ErrorReason.CONFLICT, "c");
     assertThat(failures.ofGroup(new CompletionException(original), "g")).isSameAs(original);
-    assertThat(failures.ofCluster(original)).isSameAs(original);
+    assertThat(failures.toClusterError(original)).isSameAs(original);
   }
 
   @Test
   void unexpectedException_isKeptAsTheCause() {
     IllegalStateException cause = new IllegalStateException("odd");
-    assertThat(failures.ofCluster(cause)).hasCause(cause);
-    assertThat(failures.ofCluster(new TimeoutException("t"))).hasNoCause();
+    assertThat(failures.toClusterError(cause)).hasCause(cause);
+    assertThat(failures.toClusterError(new TimeoutException("t"))).hasNoCause();
   }
 }

@@ -81,7 +81,7 @@ class CrossSourceResetTest {
     PlannedReset plan = plan();
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.MOVE);
-    assertThat(plan.planned().offset()).isEqualTo(14);
+    assertThat(plan.target().offset()).isEqualTo(14);
     assertThat(plan.reason())
         .contains("at or after 1970-01-01T00:00:00.300Z")
         .contains("oldest of the 2 records")
@@ -94,7 +94,7 @@ class CrossSourceResetTest {
     mirror.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
     commit(2);
 
-    assertThat(plan().planned().offset()).as("150 is unread").isEqualTo(1);
+    assertThat(plan().target().offset()).as("150 is unread").isEqualTo(1);
   }
 
   @Test
@@ -106,7 +106,7 @@ class CrossSourceResetTest {
     PlannedReset plan = plan();
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.MOVE);
-    assertThat(plan.planned().offset()).isEqualTo(2);
+    assertThat(plan.target().offset()).isEqualTo(2);
     assertThat(plan.reason()).contains("the last record that group 'a'");
   }
 
@@ -119,7 +119,7 @@ class CrossSourceResetTest {
     PlannedReset plan = plan();
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.MOVE);
-    assertThat(plan.planned().offset()).isEqualTo(2);
+    assertThat(plan.target().offset()).isEqualTo(2);
   }
 
   @Test
@@ -131,7 +131,7 @@ class CrossSourceResetTest {
     PlannedReset plan = plan();
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.FALLBACK);
-    assertThat(plan.planned().offset()).isEqualTo(2);
+    assertThat(plan.target().offset()).isEqualTo(2);
   }
 
   @Test
@@ -143,7 +143,7 @@ class CrossSourceResetTest {
     PlannedReset plan = plan();
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.FALLBACK);
-    assertThat(plan.planned().offset()).isEqualTo(6);
+    assertThat(plan.target().offset()).isEqualTo(6);
     assertThat(plan.reason()).contains("below the original log start");
   }
 
@@ -156,7 +156,7 @@ class CrossSourceResetTest {
     PlannedReset plan = plan();
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.FALLBACK);
-    assertThat(plan.planned().offset()).isEqualTo(1);
+    assertThat(plan.target().offset()).isEqualTo(1);
     assertThat(plan.reason()).startsWith("1 of the records that group 'a'");
   }
 
@@ -169,7 +169,7 @@ class CrossSourceResetTest {
     PlannedReset plan = plan();
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.FALLBACK);
-    assertThat(plan.planned().offset()).isZero();
+    assertThat(plan.target().offset()).isZero();
   }
 
   @Test
@@ -317,12 +317,12 @@ class CrossSourceResetTest {
 
       commit(1);
       assertThat(plan().outcome()).isEqualTo(PlanOutcome.FALLBACK);
-      assertThat(plan().planned().offset()).isEqualTo(5);
+      assertThat(plan().target().offset()).isEqualTo(5);
       assertThat(plan().reason()).contains("below offset 2", "remote (tiered) storage");
 
       commit(2);
       assertThat(plan().outcome()).isEqualTo(PlanOutcome.MOVE);
-      assertThat(plan().planned().offset()).isEqualTo(7);
+      assertThat(plan().target().offset()).isEqualTo(7);
     }
   }
 
@@ -347,7 +347,7 @@ class CrossSourceResetTest {
             .get(0);
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.FALLBACK);
-    assertThat(plan.planned().offset()).isEqualTo(5);
+    assertThat(plan.target().offset()).isEqualTo(5);
     assertThat(plan.reason()).contains("archive 'old' lacks this partition");
   }
 }

@@ -133,10 +133,10 @@ final class MirroredLog implements AutoCloseable {
             .get(0);
     List<OracleRecord> unread = unread(committed);
     String description = committed + " " + isolation + " " + plan;
-    if (plan.planned() == null) {
+    if (plan.target() == null) {
       throw new AssertionError("no offset: " + description);
     }
-    long planned = plan.planned().offset();
+    long planned = plan.target().offset();
     for (OracleRecord record : unread) {
       Long offset = mirrored.get(record);
       if (offset != null && offset >= mirrorStart && offset < planned) {
@@ -181,7 +181,7 @@ final class MirroredLog implements AutoCloseable {
     if (first.isPresent()) {
       require(plan.outcome() == PlanOutcome.MOVE, "expected an exact offset: " + description);
       require(
-          plan.planned().offset() == first.get(), "expected " + first.get() + ": " + description);
+          plan.target().offset() == first.get(), "expected " + first.get() + ": " + description);
     }
   }
 

@@ -157,7 +157,7 @@ final class RandomResets {
       boolean warnsOfFuture) {
 
     static Expected of(PlannedReset plan, long nowMs) {
-      PlannedOffset planned = plan.planned();
+      PlannedOffset planned = plan.target();
       ResetEffect effect = plan.effect();
       OptionalLong distance = plan.timeDistanceMs();
       return new Expected(

@@ -56,7 +56,7 @@ class ResetPlannerTest {
   }
 
   private static long offset(PlannedReset planned) {
-    return Objects.requireNonNull(planned.planned()).offset();
+    return Objects.requireNonNull(planned.target()).offset();
   }
 
   @ParameterizedTest
@@ -122,7 +122,7 @@ class ResetPlannerTest {
     assertThat(shift.reason()).isEqualTo("no committed offset to shift");
     assertThat(current.outcome()).isEqualTo(PlanOutcome.SKIP);
     assertThat(current.reason()).isEqualTo("no committed offset");
-    assertThat(current.planned()).isNull();
+    assertThat(current.target()).isNull();
     assertThat(current.bounds()).isNotNull();
   }
 
@@ -237,7 +237,7 @@ class ResetPlannerTest {
     assertThat(back.timeDistanceMs()).hasValue(-4000);
     assertThat(effect(end).recordsSkipped()).isEqualTo(3);
     assertThat(end.timeDistanceMs()).isEmpty();
-    assertThat(Objects.requireNonNull(end.planned()).record()).isNull();
+    assertThat(Objects.requireNonNull(end.target()).record()).isNull();
   }
 
   private static ResetEffect effect(PlannedReset planned) {

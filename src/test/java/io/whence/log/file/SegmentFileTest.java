@@ -57,9 +57,9 @@ class SegmentFileTest {
     assertThatThrownBy(file::force).hasMessage("Input/output error");
     assertThatThrownBy(file::force).hasMessageContaining("an earlier flush failed");
     disk.failForce("Input/output error");
-    assertThatThrownBy(() -> file.truncateTo(4)).hasMessage("Input/output error");
+    assertThatThrownBy(() -> file.truncateAndForce(4)).hasMessage("Input/output error");
     assertThatThrownBy(file::force).hasMessageContaining("an earlier flush failed");
-    file.truncateTo(4);
+    file.truncateAndForce(4);
     file.force();
     assertThat(path).hasBinaryContent(new byte[] {1, 2, 3, 4});
   }

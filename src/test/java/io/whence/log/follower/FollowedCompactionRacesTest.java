@@ -139,7 +139,7 @@ class FollowedCompactionRacesTest {
 
   private static boolean raiseLogStart(Follower follower, long offset) {
     try {
-      follower.log().raiseStart(offset);
+      follower.log().advanceLogStartOffset(offset);
       return true;
     } catch (IOException e) {
       throw new AssertionError(e);

@@ -79,7 +79,7 @@ class FollowedDamageTest {
         follower.log().snapshot().requireReadable(4, 5, READ_COMMITTED);
         follower.reopen();
       }
-      follower.log().raiseStart(4);
+      follower.log().advanceLogStartOffset(4);
       assertThat(damage(follower)).isEmpty();
       assertThat(follower.offsets(READ_UNCOMMITTED)).containsExactly(4L);
     }
@@ -196,7 +196,7 @@ class FollowedDamageTest {
   void recordsDeletedInsideAnOpenTransaction_transactionStaysOpen() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2), batch(2, 3, 4), transactional(4, 7, 5));
-      follower.log().raiseStart(3);
+      follower.log().advanceLogStartOffset(3);
       for (int i = 0; i < 3; i++) {
         follower.log().applyLeaderOffsets(new LeaderOffsets(3, 5, 2));
       }

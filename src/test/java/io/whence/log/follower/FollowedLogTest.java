@@ -147,7 +147,7 @@ class FollowedLogTest {
       assertThat(follower.disk.readBytes()).isLessThan(3 * segmentBytes);
       assertThat(follower.log().snapshot().timelines(READ_COMMITTED)).isNotNull();
       assertThat(follower.offsets(READ_COMMITTED)).isEqualTo(committed).hasSize(10_000);
-      follower.log().raiseStart(20_000);
+      follower.log().advanceLogStartOffset(20_000);
       try (var files = Files.list(directory)) {
         assertThat(files.filter(file -> file.toString().endsWith(SegmentNames.COMMITTED)))
             .hasSizeLessThan(4);
@@ -321,7 +321,7 @@ class FollowedLogTest {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2));
 
-      follower.log().raiseStart(10);
+      follower.log().advanceLogStartOffset(10);
 
       assertThat(follower.log().snapshot().bounds(READ_UNCOMMITTED).logStartOffset()).isEqualTo(10);
       assertThat(follower.log().position())
@@ -339,7 +339,7 @@ class FollowedLogTest {
         follower.append(batch(offset, 1_000 - offset));
       }
       follower.log().snapshot().segment(0).slot().evict();
-      follower.log().raiseStart(5);
+      follower.log().advanceLogStartOffset(5);
       SegmentView firstSegment = follower.log().snapshot().segment(0);
       TimelineHit hit = new TimelineHit();
       assertThat(follower.log().snapshot().timelines(READ_COMMITTED).firstAtOrAfter(900, hit))

@@ -156,8 +156,8 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void readIndexFileOfEmptySegment_succeedsOnlyIfFingerprintAndIndexIntervalMatch(@TempDir Path directory)
-      throws IOException {
+  void readIndexFileOfEmptySegment_succeedsOnlyIfFingerprintAndIndexIntervalMatch(
+      @TempDir Path directory) throws IOException {
     Path path = directory.resolve("1000.blocks");
     SegmentIndex empty = new SegmentIndexBuilder(BASE, 150).build();
     fileOf(path, 1, 150).write(empty);

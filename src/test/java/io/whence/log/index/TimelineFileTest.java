@@ -172,7 +172,7 @@ class TimelineFileTest {
       assertThat(window.origin()).isEqualTo(fromMemory ? Origin.MEMORY : Origin.LOG_SCAN);
       SegmentTimelineBuilder resumed = new SegmentTimelineBuilder(read);
       resumed.addRecord(9, 9);
-      assertThat(resumed.build().compacted().isComplete()).isEqualTo(fromMemory);
+      assertThat(resumed.build().packedIntoOnePart().isComplete()).isEqualTo(fromMemory);
     }
   }
 

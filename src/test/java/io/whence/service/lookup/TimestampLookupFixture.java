@@ -45,7 +45,7 @@ public abstract class TimestampLookupFixture {
 
   public final RecordedResponses answers = new RecordedResponses();
 
-  public final Workspaces workspaces = new Workspaces();
+  public final WorkspacePool workspaces = new WorkspacePool();
 
   final List<String> events = new ArrayList<>();
 

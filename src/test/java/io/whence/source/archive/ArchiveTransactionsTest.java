@@ -92,7 +92,8 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void openTransactionStartedInRetainedSegment_lastStableOffsetIsItsFirstOffset() throws IOException {
+  void openTransactionStartedInRetainedSegment_lastStableOffsetIsItsFirstOffset()
+      throws IOException {
     write(
         0,
         batch(0).record(100).build(),

@@ -10,14 +10,14 @@ class CompactionFetcherTest {
 
   @Test
   void noOtherDownloads_compactionChecksUseTheFullBandwidth() {
-    assertThat(CompactionFetcher.charge(bandwidth, 100)).isEqualTo(100);
+    assertThat(CompactionFetcher.recordDownloadAndGetPauseMs(bandwidth, 100)).isEqualTo(100);
   }
 
   @Test
   void bandwidthSaturatedByBackfills_compactionChecksStillGetHalfOfTheBandwidth() {
     assertThat(bandwidth.recordDownload(30_000)).isEqualTo(30_000);
 
-    assertThat(CompactionFetcher.charge(bandwidth, 100)).isEqualTo(200);
+    assertThat(CompactionFetcher.recordDownloadAndGetPauseMs(bandwidth, 100)).isEqualTo(200);
     assertThat(bandwidth.recordDownload(1_000)).isEqualTo(31_100);
   }
 }

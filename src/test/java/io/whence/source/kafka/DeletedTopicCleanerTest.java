@@ -41,7 +41,7 @@ class DeletedTopicCleanerTest {
   }
 
   private void runCheck(TopicId... followed) throws Exception {
-    cleaner.check(Set.of(followed));
+    cleaner.removeDeletedReplicas(Set.of(followed));
   }
 
   private Path oldDirectory() {

@@ -150,7 +150,7 @@ class FollowingHealthTest {
     confirm(0, MAX.toMillis() + 9_000);
     confirm(1, MAX.toMillis() + 5_000);
     assertThat(currentHealth().state()).isEqualTo(State.NOT_SERVING);
-    assertThat(currentHealth().partitions().oldestMs()).isGreaterThanOrEqualTo(39_000);
+    assertThat(currentHealth().partitions().maxStalenessMs()).isGreaterThanOrEqualTo(39_000);
 
     confirm(0, 0);
     assertThat(currentHealth().state()).isEqualTo(State.STALE);

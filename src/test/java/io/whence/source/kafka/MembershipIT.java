@@ -248,7 +248,7 @@ class MembershipIT {
     assertOffsets("a", 0, RECORDS);
     assertThat(cluster("a").authenticate(cluster("b").token(cluster("a").self())))
         .contains(cluster("b").self());
-    assertThat(cluster("a").authenticate(cluster("b").self().tokenHash())).isEmpty();
+    assertThat(cluster("a").authenticate(cluster("b").self().keyFingerprint())).isEmpty();
     assertThat(IntStream.range(0, 50))
         .allSatisfy(
             group ->

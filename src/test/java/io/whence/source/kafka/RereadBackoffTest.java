@@ -29,7 +29,7 @@ class RereadBackoffTest {
 
   @Test
   void ongoingWritesAndNothingCompacted_partitionIsRereadSevenTimesOnTheFirstDay() {
-    assertThat(rereadsInOneDay(RereadBackoff::busyIntervals)).isEqualTo(7);
+    assertThat(rereadsInOneDay(RereadBackoff::intervalsDuringWrites)).isEqualTo(7);
   }
 
   @Test
@@ -45,6 +45,6 @@ class RereadBackoffTest {
     rereadsInOneDay(RereadBackoff::intervals);
     backoff.recordSuccess(true);
     assertThat(backoff.intervals()).isOne();
-    assertThat(backoff.busyIntervals()).isEqualTo(12);
+    assertThat(backoff.intervalsDuringWrites()).isEqualTo(12);
   }
 }

@@ -81,7 +81,7 @@ final class BrokerRequests implements Session, Caller {
     require(producer.sendOffsets(List.of(offsets), deadline).isEmpty());
     require(requests.fetch(group, partitions, false, deadline).size() == partitions.size());
     producer.commit(deadline);
-    Backoff markers = Backoff.forMarkers();
+    Backoff markers = Backoff.forTransactionMarkers();
     while (requests.fetch(group, partitions.subList(0, 1), true, deadline).isEmpty()) {
       markers.pause(deadline);
     }

@@ -125,7 +125,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
     return async(
             wait,
             deadline ->
-                access(
+                runOrFailFast(
                     deadline,
                     () -> {
                       partition.append(
@@ -157,7 +157,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
   }
 
   View catchUp(Deadline deadline) {
-    return access(
+    return runOrFailFast(
         deadline, () -> partition.withLeader(deadline, leader -> catchUp(leader, deadline)));
   }
 
@@ -216,7 +216,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
           return offset.isEmpty()
               ? Optional.empty()
               : Optional.of(
-                  access(deadline, () -> valueAt(offset.getAsLong(), chunkKey, deadline)));
+                  runOrFailFast(deadline, () -> valueAt(offset.getAsLong(), chunkKey, deadline)));
         });
   }
 
@@ -258,7 +258,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
    * the others fail immediately, so that worker threads remain free for non-transactional commits,
    * which do not need this topic.
    */
-  private <T> T access(Deadline deadline, Supplier<T> work) {
+  private <T> T runOrFailFast(Deadline deadline, Supplier<T> work) {
     boolean holdsProbeLock = outage != null && tryLock(probeLock, SHORT_WAIT.toMillis());
     WhenceException currentOutage = outage;
     if (currentOutage != null && !holdsProbeLock) {

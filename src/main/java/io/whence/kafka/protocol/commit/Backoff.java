@@ -26,7 +26,7 @@ public final class Backoff {
    * Returns a slowly growing backoff for waiting on transaction markers. Writing the markers takes
    * about a millisecond, so doubling the pause would add unnecessary latency to commits.
    */
-  public static Backoff forMarkers() {
+  public static Backoff forTransactionMarkers() {
     return new Backoff(
         attempt -> (long) Math.min(MAX_NANOS, 150_000 * Math.pow(1.5, (double) attempt)));
   }

@@ -81,7 +81,7 @@ public final class ProtocolClient implements AutoCloseable {
    * after retriable errors, and throws {@link TimeoutException} at the deadline.
    */
   <T> T retry(Route route, Deadline deadline, Function<Endpoint, T> operation) {
-    Backoff concurrentTransactionsBackoff = Backoff.forMarkers();
+    Backoff concurrentTransactionsBackoff = Backoff.forTransactionMarkers();
     Backoff errorBackoff = Backoff.forFailures();
     while (true) {
       try {

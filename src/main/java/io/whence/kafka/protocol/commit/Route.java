@@ -15,8 +15,8 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
- * Identifies the broker to send a request to: the coordinator of a group or transactional ID, or the
- * leader of partition 0 of a topic (the only partition that {@link PartitionClient} uses).
+ * Identifies the broker to send a request to: the coordinator of a group or transactional ID, or
+ * the leader of partition 0 of a topic (the only partition that {@link PartitionClient} uses).
  */
 record Route(Kind kind, String name) {
   enum Kind {

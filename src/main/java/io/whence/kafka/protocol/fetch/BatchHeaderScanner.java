@@ -58,7 +58,7 @@ final class BatchHeaderScanner {
    */
   private boolean isComplete(ByteBuffer buffer) {
     int remaining = buffer.limit() - end;
-    if (remaining < BatchFormat.UNCOUNTED_BYTES) {
+    if (remaining < BatchFormat.LOG_OVERHEAD) {
       return false;
     }
     batch.wrap(buffer, end);

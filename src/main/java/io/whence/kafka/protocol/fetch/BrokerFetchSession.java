@@ -153,14 +153,14 @@ final class BrokerFetchSession {
    * Omits {@code client.rack} from requests for a while, so that this broker serves the partitions
    * that it leads instead of redirecting to a follower.
    */
-  void suspendRack(long nowMs) {
+  void suspendFollowerFetching(long nowMs) {
     rackSuspendedUntilMs = nowMs + RACK_SUSPENSION_MS;
   }
 
   private void redirect(FetchResponseReader.Redirect redirect, long nowMs) {
     Node follower = client.metadata().fetch().nodeById(redirect.brokerId());
     if (follower == null || follower.id() == node.id()) {
-      suspendRack(nowMs);
+      suspendFollowerFetching(nowMs);
     } else if (redirect.partition().isLedBy(this)) {
       redirect.partition().redirect(sessionForBroker.apply(follower), redirect.bounds(), nowMs);
     }
@@ -235,7 +235,7 @@ final class BrokerFetchSession {
     int partitionBytes = context.limits().partitionMaxBytes();
     requestedPartitions.forEach(
         (partition, requested) ->
-            builder.add(partition, requested.state().request(requested, partitionBytes)));
+            builder.add(partition, requested.state().toPartitionData(requested, partitionBytes)));
     int maxBytes = FetchPacer.maxBytes(requestedPartitions.values(), budget.maxBytes());
     FetchRequest.Builder request =
         FetchRequests.of(builder.build(), maxBytes, waitMs)
@@ -249,7 +249,7 @@ final class BrokerFetchSession {
     client.send(node, request, budget.timeoutMs(), response -> onResponse(response, fetch));
   }
 
-  void requestExpedite() {
+  void requestImmediateFetch() {
     expediteRequested = true;
   }
 

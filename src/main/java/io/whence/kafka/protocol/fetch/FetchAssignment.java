@@ -81,7 +81,8 @@ final class FetchAssignment {
     find(feed).ifPresent(state -> state.onPosition(generation, position));
   }
 
-  void failed(FeedHandle feed, int generation, int consecutiveFailures, RuntimeException failure) {
+  void onFeedFailure(
+      FeedHandle feed, int generation, int consecutiveFailures, RuntimeException failure) {
     long nowMs = context.nowMs();
     find(feed)
         .ifPresent(state -> state.feedFailed(generation, consecutiveFailures, failure, nowMs));
@@ -144,8 +145,8 @@ final class FetchAssignment {
   }
 
   /** Requests an immediate fetch of the partitions whose latest records a client's lookup needs. */
-  void requestExpedite() {
-    brokers.values().forEach(BrokerFetchSession::requestExpedite);
+  void requestImmediateFetch() {
+    brokers.values().forEach(BrokerFetchSession::requestImmediateFetch);
   }
 
   /** Sends the fetches that are due, and returns the milliseconds until the next check. */

@@ -125,7 +125,7 @@ final class FetchLoop implements Runnable {
     long nowMs = context.nowMs();
     assignment.assign(current, nowMs);
     if (expediteRequested.getAndSet(false)) {
-      assignment.requestExpedite();
+      assignment.requestImmediateFetch();
     }
     current.poll(assignment.fetch(nowMs));
     Optional<AuthenticationException> rejection = current.getAndClearLoginFailure();

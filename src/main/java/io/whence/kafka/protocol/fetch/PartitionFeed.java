@@ -36,9 +36,9 @@ public interface PartitionFeed {
    * Receives the next records.
    *
    * @param batches complete v2 batches in offset order, which fill the buffer from index 0 to its
-   *     limit. The buffer is empty if only the log bounds changed. The first batch may start before the fetch position.
-   *     Only the batches' sizes and offsets have been validated. The buffer must not be modified or
-   *     used after the call
+   *     limit. The buffer is empty if only the log bounds changed. The first batch may start before
+   *     the fetch position. Only the batches' sizes and offsets have been validated. The buffer
+   *     must not be modified or used after the call
    */
   void fetched(ByteBuffer batches, FetchedBounds bounds);
 
@@ -82,8 +82,9 @@ public interface PartitionFeed {
 
   /**
    * A client's lookup may have to wait until the local log reaches a certain offset. Returns the
-   * most recent such offset, or -1 if there is none. If this offset is beyond the fetch position, the fetcher fetches the partition
-   * immediately instead of pausing between requests. Called by the I/O thread; must not block.
+   * most recent such offset, or -1 if there is none. If this offset is beyond the fetch position,
+   * the fetcher fetches the partition immediately instead of pausing between requests. Called by
+   * the I/O thread; must not block.
    */
   default long awaitedOffset() {
     return -1;

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fetcher's state for one partition. Confined to the I/O thread.
  *
- * <p>Invariant: a Fetch response is used only if its request started at the current position. Whenever the
- * position is reset, the <i>generation</i> number is incremented, and responses from earlier
- * generations are no longer delivered to the <i>feed</i>, the {@link PartitionFeed} callback that
- * stores the partition's records.
+ * <p>Invariant: a Fetch response is used only if its request started at the current position.
+ * Whenever the position is reset, the <i>generation</i> number is incremented, and responses from
+ * earlier generations are no longer delivered to the <i>feed</i>, the {@link PartitionFeed}
+ * callback that stores the partition's records.
  */
 final class PartitionFetchState {
   /** The number of consecutive transient errors that are tolerated before a fault is reported. */
@@ -134,7 +134,7 @@ final class PartitionFetchState {
   void rejectReplica(long nowMs) {
     useLeader();
     if (broker != null) {
-      broker.suspendRack(nowMs);
+      broker.suspendFollowerFetching(nowMs);
     }
   }
 
@@ -248,7 +248,7 @@ final class PartitionFetchState {
   }
 
   /** Converts a requested partition to Kafka's representation of a Fetch request entry. */
-  PartitionData request(RequestedPartition requested, int maxBytes) {
+  PartitionData toPartitionData(RequestedPartition requested, int maxBytes) {
     int lastEpoch = requested.position().lastEpoch();
     return new PartitionData(
         topicId,

@@ -147,7 +147,9 @@ public final class ReplicaFetcher implements AutoCloseable {
       context.events().feedFailed(context.name(), feed.partition(), consecutiveFailures, failure);
       context
           .inbox()
-          .post(() -> loop.assignment().failed(feed, generation, consecutiveFailures, failure));
+          .post(
+              () ->
+                  loop.assignment().onFeedFailure(feed, generation, consecutiveFailures, failure));
     }
   }
 }

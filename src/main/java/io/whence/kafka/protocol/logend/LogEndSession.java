@@ -18,11 +18,11 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up high watermarks by sending ListOffsets requests to the partition leaders, with one request in flight per broker. An <i>entry</i> is the
- * lookup of one partition in a {@link LogEndBatch}. A new entry always waits for the next request,
- * because a request that is already in flight may return an offset that the broker read before the
- * lookup started. An entry that cannot be resolved quickly is passed to the batch's slower fallback
- * lookup. Confined to the I/O thread.
+ * Looks up high watermarks by sending ListOffsets requests to the partition leaders, with one
+ * request in flight per broker. An <i>entry</i> is the lookup of one partition in a {@link
+ * LogEndBatch}. A new entry always waits for the next request, because a request that is already in
+ * flight may return an offset that the broker read before the lookup started. An entry that cannot
+ * be resolved quickly is passed to the batch's slower fallback lookup. Confined to the I/O thread.
  */
 final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
   /**

@@ -185,7 +185,7 @@ final class LeaderRequest {
     int largestFirstBatchBytes =
         partitions.values().stream()
             .map(LeaderRequest::records)
-            .filter(buffer -> buffer.remaining() >= BatchFormat.UNCOUNTED_BYTES)
+            .filter(buffer -> buffer.remaining() >= BatchFormat.LOG_OVERHEAD)
             .mapToInt(buffer -> (int) new RecordBatch().wrap(buffer, 0).sizeInBytes())
             .max()
             .orElse(0);

@@ -30,7 +30,7 @@ final class Backfill implements PartitionFeed {
   private final Bandwidth bandwidth;
 
   /** Counts the downloaded bytes toward the topic's {@code max-backfill} limit. */
-  private final IndexDemand demand;
+  private final IndexDemand indexDemand;
 
   private final Runnable onFinished;
   private final int initialTruncationCount;
@@ -54,12 +54,12 @@ final class Backfill implements PartitionFeed {
       Bandwidth bandwidth,
       IndexDemand indexDemand,
       Runnable onFinished) {
-    this.demand = indexDemand;
+    this.indexDemand = indexDemand;
     this.replica = replica;
     this.log = log;
     this.bandwidth = bandwidth;
     this.onFinished = onFinished;
-    this.initialTruncationCount = replica.truncations();
+    this.initialTruncationCount = replica.truncationCount();
     this.downloadStartNanos =
         log.nextOffset() > log.startOffset() ? CompactionStatus.BEFORE_STARTUP : System.nanoTime();
   }
@@ -91,7 +91,7 @@ final class Backfill implements PartitionFeed {
   /** Returns whether a truncation or deletion has made the staged records unusable. */
   boolean isObsolete() {
     return rejected
-        || initialTruncationCount != replica.truncations()
+        || initialTruncationCount != replica.truncationCount()
         || log.endOffset() != replica.log().firstOffset();
   }
 
@@ -134,7 +134,7 @@ final class Backfill implements PartitionFeed {
     if (isFinished()) {
       return;
     }
-    demand.addBackfilledBytes(topicId(), batches.remaining());
+    indexDemand.addBackfilledBytes(topicId(), batches.remaining());
     try {
       log.append(
           replica.withStoredTimestamps(batches),
@@ -161,7 +161,7 @@ final class Backfill implements PartitionFeed {
     if (log.isComplete()) {
       complete = true;
       onFinished.run();
-    } else if (demand.isBackfillLimitReached(topicId())) {
+    } else if (indexDemand.isBackfillLimitReached(topicId())) {
       limitReached = true;
       onFinished.run();
     }

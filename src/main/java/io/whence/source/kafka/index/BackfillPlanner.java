@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Determines the offset at which each replica's backfill must start. A backfill extends a replica
  * to older offsets, back to the time that {@link IndexDemand} requires for the topic. A partition
- * is checked again when queries request an earlier time, its log is
- * truncated or its first offset moves. Thread safety: the indexer thread writes; any thread may
- * read.
+ * is checked again when queries request an earlier time, its log is truncated or its first offset
+ * moves. Thread safety: the indexer thread writes; any thread may read.
  *
  * <p>The unreplicated prefix of a partition is the range of offsets that the leader has before the
  * replica's first offset.
@@ -45,7 +44,7 @@ public final class BackfillPlanner {
 
   private static final long MAX_TAIL_OFFSETS = 1 << 14;
 
-  private final IndexDemand demand;
+  private final IndexDemand indexDemand;
   private final Leaders leaders;
   private final Duration timeout;
   private final Map<FollowedPartition, Check> checks = new ConcurrentHashMap<>();
@@ -73,27 +72,30 @@ public final class BackfillPlanner {
   private record Lookup(
       FollowedPartition partition, BackfillInputs inputs, UnreplicatedPrefix prefix, long fromMs) {}
 
-  public BackfillPlanner(IndexDemand demand, Leaders leaders, Duration timeout) {
-    this.demand = demand;
+  public BackfillPlanner(IndexDemand indexDemand, Leaders leaders, Duration timeout) {
+    this.indexDemand = indexDemand;
     this.leaders = leaders;
     this.timeout = timeout;
   }
 
-  IndexDemand demand() {
-    return demand;
+  IndexDemand indexDemand() {
+    return indexDemand;
   }
 
   private BackfillInputs currentInputs(FollowedPartition partition) {
     TopicId topic = partition.topicId();
     return new BackfillInputs(
-        demand.requestedMs(topic), partition.truncations(), demand.isBackfillLimitReached(topic));
+        indexDemand.requestedMs(topic),
+        partition.truncationCount(),
+        indexDemand.isBackfillLimitReached(topic));
   }
 
   /** Returns whether the partition may still lack records that should be indexed. */
   boolean isPending(FollowedPartition partition) {
     return (isUnchecked(partition) || isPlanned(partition))
         && mayLackRecords(
-            partition.log().snapshot().unreplicatedPrefix(), demand.fromMs(partition.topicId()));
+            partition.log().snapshot().unreplicatedPrefix(),
+            indexDemand.fromMs(partition.topicId()));
   }
 
   private boolean isUnchecked(FollowedPartition partition) {
@@ -142,7 +144,7 @@ public final class BackfillPlanner {
     for (FollowedPartition partition : duePartitions) {
       retries.remove(partition);
       BackfillInputs inputs = currentInputs(partition);
-      long fromMs = demand.fromMs(partition.topicId());
+      long fromMs = indexDemand.fromMs(partition.topicId());
       UnreplicatedPrefix prefix = partition.log().snapshot().unreplicatedPrefix();
       if (prefix == null || !mayLackRecords(prefix, fromMs)) {
         plan.put(partition, markFinished(partition, inputs, Result.REACHED));
@@ -174,7 +176,7 @@ public final class BackfillPlanner {
     }
     FollowedPartition partition = lookup.partition();
     boolean expired =
-        demand
+        indexDemand
             .retention()
             .filter(age -> RetentionFloor.isReached(partition.log(), age))
             .isPresent();
@@ -259,11 +261,11 @@ public final class BackfillPlanner {
   }
 
   /**
-   * Stores the lookup's time as an upper bound for the timestamps in the unreplicated prefix,
-   * which then needs no backfill. The bound is not stored if the log was truncated in the meantime.
+   * Stores the lookup's time as an upper bound for the timestamps in the unreplicated prefix, which
+   * then needs no backfill. The bound is not stored if the log was truncated in the meantime.
    */
   private OptionalLong storeTimestampBound(Lookup lookup) {
-    if (lookup.inputs().truncationCount() == lookup.partition().truncations()) {
+    if (lookup.inputs().truncationCount() == lookup.partition().truncationCount()) {
       lookup
           .partition()
           .log()

@@ -118,7 +118,8 @@ public final class Backfills {
 
   /**
    * Selects the partitions to backfill, in rounds of one partition per topic. Subject to that rule,
-   * partitions with a chunk in progress come first, followed by the partitions with the fewest backfilled offsets.
+   * partitions with a chunk in progress come first, followed by the partitions with the fewest
+   * backfilled offsets.
    */
   private Set<FollowedPartition> select() {
     Map<FollowedPartition, Long> priorities = new HashMap<>();
@@ -152,7 +153,8 @@ public final class Backfills {
               partition.log(),
               Math.max(range.startOffset(), prefix.startOffset()),
               range.nextChunkSize(prefix.endOffset()));
-      Backfill backfill = new Backfill(partition, log, bandwidth, planner.demand(), onComplete);
+      Backfill backfill =
+          new Backfill(partition, log, bandwidth, planner.indexDemand(), onComplete);
       if (log.endOffset() == range.endOffset()) {
         ranges.put(partition, range.resumed(backfill.stagedOffsetCount()));
       }

@@ -19,8 +19,7 @@ import java.util.Optional;
  *
  * <p>An index is <i>pinned</i> if an operator started it. When the brokers serve a lookup of
  * unindexed offsets, the queried time is recorded so that indexing can later start from that time.
- * A topic that has such a recorded time is <i>primed</i>. The files and their
- * fields are:
+ * A topic that has such a recorded time is <i>primed</i>. The files and their fields are:
  *
  * <pre>
  * TOPIC_ID/index-from    fromMs

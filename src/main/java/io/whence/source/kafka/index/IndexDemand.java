@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Tracks which topics should be indexed and from which time, according to the settings and past
  * queries. Thread-safe; only {@link #partitionCount} does I/O.
  *
- * <p>A topic's <i>demand</i> is the requested start time of its index.
- * Queries for earlier timestamps move that time back. An index is <i>pinned</i> if an
- * operator started it; a pinned index never expires.
+ * <p>A topic's <i>demand</i> is the requested start time of its index. Queries for earlier
+ * timestamps move that time back. An index is <i>pinned</i> if an operator started it; a pinned
+ * index never expires.
  */
 public final class IndexDemand {
   /** The start time of an index that covers only new records. */
@@ -73,8 +73,7 @@ public final class IndexDemand {
   }
 
   /**
-   * Requests that a topic's index cover a queried time, and updates the topic's
-   * time of last use.
+   * Requests that a topic's index cover a queried time, and updates the topic's time of last use.
    */
   TopicDemand request(FollowedTopic topic, long fromMs) {
     TopicDemand demand = findOrAdd(topic);
@@ -86,8 +85,8 @@ public final class IndexDemand {
   }
 
   /**
-   * Returns the time to pass to {@link #request} so that a topic's index gets the same start time on another
-   * node.
+   * Returns the time to pass to {@link #request} so that a topic's index gets the same start time
+   * on another node.
    */
   static long queriedMs(TopicDemand demand) {
     return Math.min(demand.fromMs.get(), LOG_END - MARGIN_MS) + MARGIN_MS;

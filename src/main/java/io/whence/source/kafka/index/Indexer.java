@@ -26,8 +26,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Keeps the replicas consistent with the {@link IndexDemand}, which specifies the topics to index and
- * the timestamp from which to index each one. The indexer opens replicas for queried topics,
+ * Keeps the replicas consistent with the {@link IndexDemand}, which specifies the topics to index
+ * and the timestamp from which to index each one. The indexer opens replicas for queried topics,
  * extends them to older offsets (backfill) and applies index retention. Thread-safe; one background
  * thread does all I/O.
  */
@@ -97,8 +97,8 @@ public final class Indexer {
   }
 
   /**
-   * Restores the saved state of on-demand indexing and starts the indexer thread. Call it before the
-   * first query.
+   * Restores the saved state of on-demand indexing and starts the indexer thread. Call it before
+   * the first query.
    */
   public void start() {
     if (demand.isOnDemand()) {
@@ -116,7 +116,7 @@ public final class Indexer {
    * target time. Also requests that the topic be indexed from the watch's target time.
    */
   public LogWatch watch(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
-    topic.identify(partition);
+    topic.partitionIdentifier(partition);
     onDemand.queries().request(topic, targetMs);
     boolean willHaveReplica = topics.owns(topic.id(), partition) && demand.canExtendTo(targetMs);
     return demand.isOnDemand() && (topic.hasReplica(partition) || willHaveReplica)

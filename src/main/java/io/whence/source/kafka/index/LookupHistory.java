@@ -9,9 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks, for each topic, the lookups that had to be sent to the brokers. A topic is indexed once the number of such lookups within {@link #PERIOD} reaches the threshold.
+ * Tracks, for each topic, the lookups that had to be sent to the brokers. A topic is indexed once
+ * the number of such lookups within {@link #PERIOD} reaches the threshold.
  *
- * <p>The earliest time that these lookups queried is also recorded, and a topic with such a time is called <i>primed</i>. If a {@code local_only} lookup (one that must not query the brokers) arrives later, the topic is indexed from that time. Thread-safe.
+ * <p>The earliest time that these lookups queried is also recorded, and a topic with such a time is
+ * called <i>primed</i>. If a {@code local_only} lookup (one that must not query the brokers)
+ * arrives later, the topic is indexed from that time. Thread-safe.
  */
 final class LookupHistory {
   static final Duration PERIOD = Duration.ofHours(1);

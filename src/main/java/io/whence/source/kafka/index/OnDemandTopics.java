@@ -41,13 +41,13 @@ public final class OnDemandTopics {
   private static final long SAVE_INTERVAL_BYTES = 64 << 20;
 
   private final String source;
-  private final IndexDemand demand;
+  private final IndexDemand indexDemand;
   private final Indexer.Topics topics;
   private final LookupHistory history;
   private final QueryTracker queries;
   private final Duration drainTime;
   private final Runnable onChange;
-  private final StartPacer rateLimiter = new StartPacer(System.nanoTime());
+  private final IndexStartRateLimiter rateLimiter = new IndexStartRateLimiter(System.nanoTime());
 
   @GuardedBy("this")
   private final Map<TopicId, StoredDemand> savedStates = new HashMap<>();
@@ -68,15 +68,15 @@ public final class OnDemandTopics {
    */
   OnDemandTopics(
       String source,
-      IndexDemand demand,
+      IndexDemand indexDemand,
       Indexer.Topics topics,
       Duration drainTime,
       Runnable onChange) {
     this.source = source;
-    this.demand = demand;
+    this.indexDemand = indexDemand;
     this.topics = topics;
-    this.history = new LookupHistory(demand.limits().afterLookups());
-    this.queries = new QueryTracker(demand, history, onChange);
+    this.history = new LookupHistory(indexDemand.limits().afterLookups());
+    this.queries = new QueryTracker(indexDemand, history, onChange);
     this.drainTime = drainTime;
     this.onChange = onChange;
   }
@@ -86,26 +86,26 @@ public final class OnDemandTopics {
   }
 
   synchronized void restore() {
-    savedPrimedTimes = demand.files().readPrimed();
+    savedPrimedTimes = indexDemand.files().readPrimed();
     savedPrimedTimes.forEach(history::prime);
-    savedPins = demand.files().readPinned();
+    savedPins = indexDemand.files().readPinned();
   }
 
   /** See {@link OnDemandIndex#state}. */
   public OnDemandIndex.State state(TopicId topic) {
-    TopicDemand topicDemand = demand.find(topic);
-    long fromMs = demand.requestedMs(topic);
+    TopicDemand topicDemand = indexDemand.find(topic);
+    long fromMs = indexDemand.requestedMs(topic);
     return new OnDemandIndex.State(
         topicDemand != null,
         fromMs == IndexDemand.LOG_END ? OptionalLong.empty() : OptionalLong.of(fromMs),
         topicDemand != null && topicDemand.pinned,
-        topicDemand == null ? OptionalLong.empty() : demand.expiresMs(topicDemand),
-        demand.limits().maxBackfillBytes());
+        topicDemand == null ? OptionalLong.empty() : indexDemand.expiresMs(topicDemand),
+        indexDemand.limits().maxBackfillBytes());
   }
 
   /** See {@link OnDemandIndex#start}. */
   public synchronized void start(FollowedTopic topic, long fromMs) throws IOException {
-    TopicDemand topicDemand = demand.request(topic, fromMs);
+    TopicDemand topicDemand = indexDemand.request(topic, fromMs);
     topicDemand.pinned = true;
     save(topicDemand);
     savePins(currentPins());
@@ -124,12 +124,12 @@ public final class OnDemandTopics {
   }
 
   private synchronized void release(String name, TopicId id) throws IOException {
-    demand.drop(name, id);
+    indexDemand.drop(name, id);
     savedStates.remove(id);
     // This only releases replicas, so a shutdown need not abort it.
     topics.updateReplicas(name, () -> false);
-    if (demand.files().exists(id)) {
-      demand.files().write(id, StoredDemand.DROPPED);
+    if (indexDemand.files().exists(id)) {
+      indexDemand.files().write(id, StoredDemand.DROPPED);
     }
   }
 
@@ -142,7 +142,7 @@ public final class OnDemandTopics {
   boolean update(Consumer<Indexer.IndexerAction> runner, BooleanSupplier closed) {
     queries.update();
     runner.accept(this::pinRecreatedTopics);
-    demand.all().forEach(topic -> runner.accept(() -> expireIfIdle(topic)));
+    indexDemand.all().forEach(topic -> runner.accept(() -> expireIfIdle(topic)));
     boolean opened = false;
     // Open the most recently requested topics first, so that a new request does not have to wait
     // behind an earlier request for thousands of partitions.
@@ -152,9 +152,9 @@ public final class OnDemandTopics {
         runner.accept(() -> open(topic, closed));
       }
     }
-    demand.all().forEach(topic -> runner.accept(() -> saveIfOutdated(topic)));
+    indexDemand.all().forEach(topic -> runner.accept(() -> saveIfOutdated(topic)));
     runner.accept(this::savePrimedTimes);
-    demand.dropped().keySet().forEach(id -> runner.accept(() -> deleteIfDrained(id)));
+    indexDemand.dropped().keySet().forEach(id -> runner.accept(() -> deleteIfDrained(id)));
     return opened;
   }
 
@@ -168,7 +168,7 @@ public final class OnDemandTopics {
             topics
                 .find(name)
                 .filter(topic -> !state(topic.id()).pinned())
-                .ifPresent(topic -> demand.request(topic, fromMs).pinned = true));
+                .ifPresent(topic -> indexDemand.request(topic, fromMs).pinned = true));
     savePins(currentPins());
   }
 
@@ -178,7 +178,7 @@ public final class OnDemandTopics {
    */
   private synchronized Map<String, Long> currentPins() {
     Map<String, Long> pins = new HashMap<>(savedPins);
-    for (TopicDemand topic : demand.all()) {
+    for (TopicDemand topic : indexDemand.all()) {
       if (topic.pinned && find(topic).isPresent()) {
         pins.put(topic.name, IndexDemand.queriedMs(topic));
       }
@@ -188,14 +188,14 @@ public final class OnDemandTopics {
 
   private synchronized void savePins(Map<String, Long> pins) throws IOException {
     if (!pins.equals(savedPins)) {
-      demand.files().writePinned(pins);
+      indexDemand.files().writePinned(pins);
       savedPins = pins;
     }
   }
 
   private List<TopicDemand> pendingTopicsNewestFirst() {
     long nowNanos = System.nanoTime();
-    return demand.all().stream()
+    return indexDemand.all().stream()
         .filter(topic -> topic.admittedPartitions != IndexDemand.ALL_PARTITIONS)
         .sorted(Comparator.comparingLong(topic -> nowNanos - topic.createdNanos))
         .toList();
@@ -227,7 +227,7 @@ public final class OnDemandTopics {
   }
 
   private synchronized void expireIfIdle(TopicDemand topic) throws IOException {
-    if (demand.isIdle(topic)) {
+    if (indexDemand.isIdle(topic)) {
       // A later local_only lookup restarts the index from the same time.
       history.forget(topic.id);
       history.prime(topic.id, IndexDemand.queriedMs(topic));
@@ -239,7 +239,7 @@ public final class OnDemandTopics {
   private synchronized void saveIfOutdated(TopicDemand topic) throws IOException {
     StoredDemand lastSaved = savedStates.get(topic.id);
     StoredDemand current = topic.toStored();
-    long intervalMs = Math.min(SAVE_INTERVAL_MS, demand.limits().idle().toMillis() / 4);
+    long intervalMs = Math.min(SAVE_INTERVAL_MS, indexDemand.limits().idle().toMillis() / 4);
     boolean outdated =
         lastSaved == null
             || lastSaved.fromMs() != current.fromMs()
@@ -248,9 +248,9 @@ public final class OnDemandTopics {
                 > (intervalMs == 0 ? SAVE_INTERVAL_MS : intervalMs)
             || current.backfilledBytes() - lastSaved.backfilledBytes() >= SAVE_INTERVAL_BYTES
             || (current.backfilledBytes() > lastSaved.backfilledBytes()
-                && demand.isBackfillLimitReached(topic.id));
+                && indexDemand.isBackfillLimitReached(topic.id));
     if (outdated
-        && topic.equals(demand.find(topic.id))
+        && topic.equals(indexDemand.find(topic.id))
         && find(topic).filter(FollowedTopic::isIndexed).isPresent()) {
       save(topic);
     }
@@ -258,7 +258,7 @@ public final class OnDemandTopics {
 
   private synchronized void save(TopicDemand topic) throws IOException {
     StoredDemand current = topic.toStored();
-    demand.files().write(topic.id, current);
+    indexDemand.files().write(topic.id, current);
     savedStates.put(topic.id, current);
   }
 
@@ -267,18 +267,18 @@ public final class OnDemandTopics {
       Collection<FollowedTopic> allTopics = topics.all().values();
       history.retain(allTopics.stream().map(FollowedTopic::id).collect(Collectors.toSet()));
       Map<TopicId, Long> primed = history.primedTimes();
-      demand.files().writePrimed(primed);
+      indexDemand.files().writePrimed(primed);
       savedPrimedTimes = primed;
     }
   }
 
   private synchronized void deleteIfDrained(TopicId id) throws IOException {
-    IndexDemand.DroppedIndex dropped = demand.dropped().get(id);
+    IndexDemand.DroppedIndex dropped = indexDemand.dropped().get(id);
     if (dropped != null && System.nanoTime() - dropped.atNanos() >= drainTime.toNanos()) {
-      if (demand.find(id) == null) {
+      if (indexDemand.find(id) == null) {
         topics.deleteIndex(dropped.name(), id);
       }
-      demand.dropped().remove(id);
+      indexDemand.dropped().remove(id);
     }
   }
 }

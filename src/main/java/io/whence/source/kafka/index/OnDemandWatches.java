@@ -53,7 +53,7 @@ final class OnDemandWatches {
   }
 
   LogWatch add(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
-    Watch watch = new Watch(topic.identify(partition), targetMs, listener);
+    Watch watch = new Watch(topic.partitionIdentifier(partition), targetMs, listener);
     watch.attach(topic);
     openWatches.add(watch);
     return () -> {

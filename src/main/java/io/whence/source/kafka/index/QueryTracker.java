@@ -25,12 +25,12 @@ public final class QueryTracker {
 
   private final IndexDemand demand;
   private final LookupHistory history;
-  private final Runnable onDemandExtended;
+  private final Runnable indexExtensionListener;
 
   // The unsent notices, by topic name. Each map has at most one notice per topic, so the maps stay
   // bounded even on a standalone server, which never sends notices.
   private final Map<String, Notice> usageNotices = new ConcurrentHashMap<>();
-  private final Map<String, Notice> primeNotices = new ConcurrentHashMap<>();
+  private final Map<String, Notice> missNotices = new ConcurrentHashMap<>();
 
   private final Map<TopicDemand, LastUsageNotice> lastUsageNotices = new HashMap<>();
 
@@ -40,7 +40,7 @@ public final class QueryTracker {
   QueryTracker(IndexDemand demand, LookupHistory history, Runnable indexExtensionListener) {
     this.demand = demand;
     this.history = history;
-    this.onDemandExtended = indexExtensionListener;
+    this.indexExtensionListener = indexExtensionListener;
   }
 
   /** See {@link io.whence.source.LogSource#requestIndex}. */
@@ -49,7 +49,7 @@ public final class QueryTracker {
       boolean covered = demand.covers(topic.id(), fromMs);
       demand.request(topic, fromMs);
       if (!covered) {
-        onDemandExtended.run();
+        indexExtensionListener.run();
       }
     }
   }
@@ -75,7 +75,7 @@ public final class QueryTracker {
       return true; // The index is still loading, or another node did not receive the index request.
     }
     if (history.prime(topic.id(), fromMs)) {
-      primeNotices.put(topic.name(), new Notice(topic.name(), fromMs, false));
+      missNotices.put(topic.name(), new Notice(topic.name(), fromMs, false));
     }
     OptionalLong earliestMs = history.count(topic.id(), fromMs, demand.nowMs());
     if (earliestMs.isPresent()) {
@@ -98,8 +98,8 @@ public final class QueryTracker {
   }
 
   /**
-   * Updates the last-used time of each topic that was queried since the previous call. It also queues notices,
-   * so that the other nodes do not expire their replicas of those topics.
+   * Updates the last-used time of each topic that was queried since the previous call. It also
+   * queues notices, so that the other nodes do not expire their replicas of those topics.
    */
   void update() {
     long nowMs = demand.nowMs();
@@ -123,7 +123,7 @@ public final class QueryTracker {
   /** See {@link io.whence.source.OnDemandIndex#drainNotices}. */
   public List<Notice> takeNotices() {
     List<Notice> notices = new ArrayList<>();
-    for (Map<String, Notice> pending : List.of(usageNotices, primeNotices)) {
+    for (Map<String, Notice> pending : List.of(usageNotices, missNotices)) {
       for (Notice notice : pending.values()) {
         if (notices.size() < MAX_NOTICES && pending.remove(notice.topic(), notice)) {
           notices.add(notice);
@@ -137,6 +137,6 @@ public final class QueryTracker {
   void forget(FollowedTopic topic) {
     history.forget(topic.id());
     usageNotices.remove(topic.name());
-    primeNotices.remove(topic.name());
+    missNotices.remove(topic.name());
   }
 }

@@ -23,7 +23,7 @@ final class Admission {
   private static final Comparator<Candidate> SENIORITY =
       Comparator.comparing((Candidate candidate) -> !candidate.admitted())
           .thenComparingLong(Candidate::startedMs)
-          .thenComparing(candidate -> candidate.node().member().tokenHash());
+          .thenComparing(candidate -> candidate.node().member().keyFingerprint());
 
   private final Map<String, Node> admittedNodes = new TreeMap<>();
   private final Map<Member, String> rejections = new HashMap<>();
@@ -32,7 +32,7 @@ final class Admission {
    * For each topic that is indexed on demand, the earliest timestamp from which any admitted node
    * indexes it.
    */
-  private final Map<TopicId, Long> demand = new HashMap<>();
+  private final Map<TopicId, Long> indexStartMsByTopic = new HashMap<>();
 
   Admission(Collection<Candidate> candidates) {
     List<Candidate> ordered = candidates.stream().sorted(SENIORITY).toList();
@@ -44,7 +44,9 @@ final class Admission {
         rejections.put(member, rejection.get());
       } else {
         admittedNodes.put(member.id(), candidate.node());
-        candidate.demand().forEach((topic, fromMs) -> demand.merge(topic, fromMs, Math::min));
+        candidate
+            .indexStartTimes()
+            .forEach((topic, fromMs) -> indexStartMsByTopic.merge(topic, fromMs, Math::min));
       }
     }
   }
@@ -53,7 +55,7 @@ final class Admission {
     return new Roster(
         "",
         List.copyOf(admittedNodes.values()),
-        Roster.truncateDemand(demand, admittedNodes.size()));
+        Roster.truncateIndexStartTimes(indexStartMsByTopic, admittedNodes.size()));
   }
 
   Optional<String> rejection(Candidate candidate) {

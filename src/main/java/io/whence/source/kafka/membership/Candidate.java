@@ -13,7 +13,7 @@ import java.util.Map;
  * @param startedMs the start time of the node's process; if both or neither of two conflicting
  *     nodes were admitted, the node that started earlier takes precedence
  * @param settings the settings that must be equal on all nodes
- * @param demand the timestamp from which the node indexes each topic that is indexed on
+ * @param indexStartTimes the timestamp from which the node indexes each topic that is indexed on
  *     demand
  */
 record Candidate(
@@ -21,4 +21,4 @@ record Candidate(
     boolean admitted,
     long startedMs,
     Map<String, String> settings,
-    Map<TopicId, Long> demand) {}
+    Map<TopicId, Long> indexStartTimes) {}

@@ -35,7 +35,7 @@ public final class ClusterMembership implements Cluster {
   private final NodeKey nodeKey = new NodeKey();
   private final Member self;
   private final long startedMs;
-  private final Supplier<Map<TopicId, Long>> localDemand;
+  private final Supplier<Map<TopicId, Long>> localIndexStartTimes;
   private final MembershipEvents events;
   private final GroupSession session;
 
@@ -55,8 +55,8 @@ public final class ClusterMembership implements Cluster {
   private volatile boolean warm;
 
   /**
-   * Creates the membership. {@code indexStartTimesSupplier} supplies, for each topic that this node indexes on
-   * demand, the timestamp from which it is indexed.
+   * Creates the membership. {@code indexStartTimesSupplier} supplies, for each topic that this node
+   * indexes on demand, the timestamp from which it is indexed.
    */
   public ClusterMembership(
       String source,
@@ -70,7 +70,7 @@ public final class ClusterMembership implements Cluster {
     this.self =
         new Member(options.nodeId(), options.address(), options.zone(), nodeKey.fingerprint());
     this.startedMs = clock.millis();
-    this.localDemand = indexStartTimesSupplier;
+    this.localIndexStartTimes = indexStartTimesSupplier;
     this.events = events;
     this.knownNodes = new KnownNodes(options.reassignDelay());
     this.placement = new Placement(self.id(), List.of(), options.replicationFactor());
@@ -111,8 +111,8 @@ public final class ClusterMembership implements Cluster {
    * Returns, for each topic that is indexed on demand, the earliest timestamp from which any member
    * indexes it, as reported in the last rebalance.
    */
-  public Map<TopicId, Long> demand() {
-    return roster.demand();
+  public Map<TopicId, Long> indexStartTimes() {
+    return roster.indexStartTimes();
   }
 
   /** Returns whether the last rebalance admitted this node to the cluster. */
@@ -211,7 +211,7 @@ public final class ClusterMembership implements Cluster {
           isAdmitted(),
           startedMs,
           settings,
-          Roster.truncateDemand(localDemand.get(), placement.nodes().size()));
+          Roster.truncateIndexStartTimes(localIndexStartTimes.get(), placement.nodes().size()));
     }
 
     @Override

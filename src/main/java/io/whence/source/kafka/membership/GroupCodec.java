@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  * SyncGroup assignment. Both are written as a zlib stream of {@link DataOutputStream} fields.
  * Readers ignore trailing bytes, so a release can append fields without changing the version.
  *
- * <p>In the layout below, {@code indexStartTimes} gives, for each topic that is indexed on demand, the
- * timestamp from which it is indexed. {@code admitted} means that the previous rebalance accepted
- * the node as a member, and {@code warm} means that all of a node's replicas have caught up.
+ * <p>In the layout below, {@code indexStartTimes} gives, for each topic that is indexed on demand,
+ * the timestamp from which it is indexed. {@code admitted} means that the previous rebalance
+ * accepted the node as a member, and {@code warm} means that all of a node's replicas have caught
+ * up.
  *
  * <pre>
  * candidate:       version:i8 nodes indexStartTimes admitted:bool startedMs:i64
@@ -55,7 +56,7 @@ final class GroupCodec {
   static byte[] encode(Candidate candidate) {
     return write(
         List.of(candidate.node()),
-        candidate.demand(),
+        candidate.indexStartTimes(),
         out -> {
           out.writeBoolean(candidate.admitted());
           out.writeLong(candidate.startedMs());
@@ -68,7 +69,7 @@ final class GroupCodec {
   }
 
   static byte[] encode(Roster roster) {
-    return write(roster.nodes(), roster.demand(), out -> out.writeUTF(roster.rejection()));
+    return write(roster.nodes(), roster.indexStartTimes(), out -> out.writeUTF(roster.rejection()));
   }
 
   private static byte[] write(
@@ -78,7 +79,7 @@ final class GroupCodec {
       out.writeByte(VERSION);
       out.writeInt(nodes.size());
       for (Node node : nodes) {
-        out.write(HexFormat.of().parseHex(node.member().tokenHash()));
+        out.write(HexFormat.of().parseHex(node.member().keyFingerprint()));
       }
       // Start a new deflate block, because the names compress better without the random hashes.
       out.flush();
@@ -104,7 +105,7 @@ final class GroupCodec {
   static Candidate decodeCandidate(@Nullable ByteBuffer data) throws IOException {
     DataInputStream in = open(data);
     Node node = readNodes(in).stream().findFirst().orElseThrow(() -> new IOException("no node"));
-    Map<TopicId, Long> indexStartTimes = readDemand(in);
+    Map<TopicId, Long> indexStartTimes = readIndexStartTimes(in);
     boolean admitted = in.readBoolean();
     long startedMs = in.readLong();
     Map<String, String> settings = new TreeMap<>();
@@ -117,7 +118,7 @@ final class GroupCodec {
   static Roster decodeRoster(@Nullable ByteBuffer data) throws IOException {
     DataInputStream in = open(data);
     List<Node> nodes = readNodes(in);
-    Map<TopicId, Long> indexStartTimes = readDemand(in);
+    Map<TopicId, Long> indexStartTimes = readIndexStartTimes(in);
     return new Roster(in.readUTF(), nodes, indexStartTimes);
   }
 
@@ -153,7 +154,7 @@ final class GroupCodec {
     return nodes;
   }
 
-  private static Map<TopicId, Long> readDemand(DataInputStream in) throws IOException {
+  private static Map<TopicId, Long> readIndexStartTimes(DataInputStream in) throws IOException {
     Map<TopicId, Long> indexStartTimes = new HashMap<>();
     for (int remaining = in.readInt(); remaining > 0; remaining--) {
       indexStartTimes.put(new TopicId(new UUID(in.readLong(), in.readLong())), in.readLong());

@@ -12,9 +12,8 @@ public interface MembershipEvents {
   default void membershipChanged(String group, List<Node> nodes) {}
 
   /**
-   * Called when this node cannot join or stay in the group. Consecutive failures with the same cause
-   * are reported only once. The node keeps trying
-   * to join.
+   * Called when this node cannot join or stay in the group. Consecutive failures with the same
+   * cause are reported only once. The node keeps trying to join.
    */
   default void membershipFailed(String group, String problem) {}
 }

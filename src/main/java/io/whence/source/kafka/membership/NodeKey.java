@@ -52,7 +52,7 @@ public final class NodeKey {
 
   /** See {@link io.whence.cluster.Cluster#token}. */
   public String token(Member recipient) {
-    return tokensByRecipient.asMap().computeIfAbsent(recipient.tokenHash(), this::sign);
+    return tokensByRecipient.asMap().computeIfAbsent(recipient.keyFingerprint(), this::sign);
   }
 
   /**
@@ -66,7 +66,7 @@ public final class NodeKey {
     }
     Optional<Member> member =
         token.length() > MAX_TOKEN_CHARS ? Optional.empty() : verify(token, members);
-    member.ifPresent(verifiedMember -> signersByToken.put(token, verifiedMember.tokenHash()));
+    member.ifPresent(verifiedMember -> signersByToken.put(token, verifiedMember.keyFingerprint()));
     return member;
   }
 
@@ -105,7 +105,7 @@ public final class NodeKey {
   }
 
   private static Optional<Member> find(String signer, List<Member> members) {
-    return members.stream().filter(member -> member.tokenHash().equals(signer)).findFirst();
+    return members.stream().filter(member -> member.keyFingerprint().equals(signer)).findFirst();
   }
 
   private static String fingerprintOf(PublicJsonWebKey key) {

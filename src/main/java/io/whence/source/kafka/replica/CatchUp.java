@@ -95,7 +95,7 @@ public final class CatchUp {
       if (topic.hasReplica(partition)) {
         add(pending, topic.state(partition), partition);
       } else if (partition < topic.count()) {
-        failures.put(new TopicPartition(topic.name(), partition), topic.notIndexed(partition));
+        failures.put(new TopicPartition(topic.name(), partition), topic.notIndexedError(partition));
       }
     }
     addIfNotEmpty(pending);

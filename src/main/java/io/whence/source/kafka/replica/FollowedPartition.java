@@ -241,7 +241,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /** Counts the truncations and resets of the log, including one that is about to happen. */
-  public int truncations() {
+  public int truncationCount() {
     return state.truncations();
   }
 
@@ -336,7 +336,7 @@ public final class FollowedPartition implements PartitionFeed {
   public void fetched(ByteBuffer batches, FetchedBounds bounds) {
     applyChange(
         () -> {
-          log.raiseStart(Math.min(bounds.logStartOffset(), log.position().nextOffset()));
+          log.advanceLogStartOffset(Math.min(bounds.logStartOffset(), log.position().nextOffset()));
           log.append(withStoredTimestamps(batches), toLeaderOffsets(bounds));
         });
     fetchProgress =
@@ -353,7 +353,9 @@ public final class FollowedPartition implements PartitionFeed {
       return;
     }
     applyChange(
-        () -> log.raiseStart(Math.min(lastBounds.logStartOffset(), log.position().nextOffset())));
+        () ->
+            log.advanceLogStartOffset(
+                Math.min(lastBounds.logStartOffset(), log.position().nextOffset())));
     log.applyLeaderOffsets(toLeaderOffsets(lastBounds));
     applyBounds(lastBounds);
   }

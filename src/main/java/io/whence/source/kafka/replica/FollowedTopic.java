@@ -96,7 +96,7 @@ public final class FollowedTopic implements PartitionLogs {
    * Returns the error that requests fail with after Kafka has reported a different topic ID for
    * this topic name.
    */
-  public WhenceException recreatedAs(TopicId newId) {
+  public WhenceException topicRecreatedError(TopicId newId) {
     return WhenceException.of(
         ErrorReason.STALE_TOPIC,
         "topic '" + name + "' was deleted and recreated; retry to use the new topic",
@@ -112,7 +112,7 @@ public final class FollowedTopic implements PartitionLogs {
    * Returns the error that requests fail with after Kafka has reported that the topic does not
    * exist.
    */
-  public WhenceException deleted() {
+  public WhenceException topicDeletedError() {
     return WhenceException.of(
         ErrorReason.UNKNOWN_TOPIC,
         "topic '" + name + "' was deleted",
@@ -168,11 +168,11 @@ public final class FollowedTopic implements PartitionLogs {
 
   @Override
   public PartitionLogs asOfNow() {
-    return new AsOf(this, System.nanoTime());
+    return new PointInTimeView(this, System.nanoTime());
   }
 
   /** A view of the topic that computes all ages and staleness values from one clock reading. */
-  private record AsOf(FollowedTopic topic, long nanos) implements PartitionLogs {
+  private record PointInTimeView(FollowedTopic topic, long nanos) implements PartitionLogs {
     @Override
     public int count() {
       return topic.count;
@@ -226,14 +226,14 @@ public final class FollowedTopic implements PartitionLogs {
   /** Returns a partition's replica, or throws {@code NOT_FOLLOWED} if this node has none. */
   public FollowedPartition partition(int partition) {
     if (!hasReplica(partition)) {
-      throw notIndexed(partition);
+      throw notIndexedError(partition);
     }
     return replicasByPartition[partition];
   }
 
   /** Returns the error for a request that needs a partition's replica when this node has none. */
-  public WhenceException notIndexed(int partition) {
-    return identify(partition)
+  public WhenceException notIndexedError(int partition) {
+    return partitionIdentifier(partition)
         .failure(
             ErrorReason.NOT_FOLLOWED,
             isIndexed()
@@ -248,7 +248,7 @@ public final class FollowedTopic implements PartitionLogs {
    * Returns the full identifier of a partition, or throws {@code UNKNOWN_PARTITION} if it does not
    * exist.
    */
-  public KafkaPartition identify(int partition) {
+  public KafkaPartition partitionIdentifier(int partition) {
     if (partition >= count) {
       throw WhenceException.of(
           ErrorReason.UNKNOWN_PARTITION,

@@ -120,7 +120,7 @@ public final class LeaderBounds implements PartitionLogs {
     if (!queriedPartitions.contains(number)) {
       return topic.snapshot(number);
     }
-    KafkaPartition partition = topic.identify(number);
+    KafkaPartition partition = topic.partitionIdentifier(number);
     LeaderResponses.get(partition, "DescribeTopics", leaderIds.get(topic.name()));
     if (!offsets.get(0).containsKey(partition.partition())) {
       throw partition.failure(ErrorReason.LEADER_UNAVAILABLE, "has no leader; retry later");

@@ -91,7 +91,7 @@ public final class PrefixBoundProber {
     remainingRounds = MAX_ROUNDS;
     Map<FollowedPartition, Pass> current = new IdentityHashMap<>();
     for (FollowedPartition partition : partitions.get()) {
-      int truncations = partition.truncations();
+      int truncations = partition.truncationCount();
       LogSnapshot log = partition.log().snapshot();
       UnreplicatedPrefix prefix = log.unreplicatedPrefix();
       if (prefix != null && partition.isCaughtUp()) {
@@ -109,7 +109,7 @@ public final class PrefixBoundProber {
       FollowedPartition partition, LogSnapshot log, UnreplicatedPrefix prefix, long largestMs) {
     Pass previous = searches.get(partition);
     if (previous != null
-        && previous.truncations() == partition.truncations()
+        && previous.truncations() == partition.truncationCount()
         && previous.search().endOffset() == prefix.endOffset()) {
       PrefixBoundSearch search = previous.search();
       search.nextPass();
@@ -188,7 +188,7 @@ public final class PrefixBoundProber {
     search.record(probe.ms(), response, probe.pass().largestMs());
     UnreplicatedPrefix prefix = probe.partition().log().snapshot().unreplicatedPrefix();
     if (prefix != null
-        && probe.pass().truncations() == probe.partition().truncations()
+        && probe.pass().truncations() == probe.partition().truncationCount()
         && prefix.endOffset() == search.endOffset()
         && search.timestampBoundMs() < prefix.timestampBoundMs()) {
       probe

@@ -89,7 +89,10 @@ final class PrefixBoundSearch {
     return hasBound() && lowMs >= timestampBoundMs;
   }
 
-  /** Adopts a bound that was proven outside this search, for example by a backfill (a download of older records). */
+  /**
+   * Adopts a bound that was proven outside this search, for example by a backfill (a download of
+   * older records).
+   */
   void adoptBound(long ms) {
     timestampBoundMs = Math.min(timestampBoundMs, ms);
   }

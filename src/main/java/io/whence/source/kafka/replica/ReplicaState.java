@@ -143,8 +143,8 @@ final class ReplicaState {
    * Records that the replica had all of the leader's records at the given {@link System#nanoTime}.
    * Only the fetcher calls this method.
    *
-   * @return true if readers may have rejected the replica before this call, because it was too stale
-   *     or had not caught up
+   * @return true if readers may have rejected the replica before this call, because it was too
+   *     stale or had not caught up
    */
   boolean markCaughtUp(long nanos) {
     if (caughtUp) {

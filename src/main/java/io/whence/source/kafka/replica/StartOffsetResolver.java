@@ -91,7 +91,7 @@ public final class StartOffsetResolver implements Follower {
         leaders.leaderIds(
             batch.stream().map(each -> each.partition().topic()).collect(Collectors.toSet()));
     StartOffsets.whenAllDone(leaderIds.values())
-        .thenRun(() -> groupByLeader(batch, leaderIds))
+        .thenRun(() -> listOffsetsPerLeader(batch, leaderIds))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -104,7 +104,7 @@ public final class StartOffsetResolver implements Follower {
    * Makes a separate ListOffsets call for each leader, so that an unresponsive leader delays only
    * its own partitions.
    */
-  private void groupByLeader(
+  private void listOffsetsPerLeader(
       List<FollowedPartition> batch,
       Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds) {
     Map<Integer, List<FollowedPartition>> partitionsByLeader = new HashMap<>();

@@ -54,7 +54,7 @@ public final class StartOffsets {
     }
     Position position = isEarliest() ? new Position.Earliest() : new Position.Latest();
     Map<TopicPartition, CompletableFuture<StartPosition>> startPositions = new HashMap<>();
-    list(partitions, position)
+    listOffsets(partitions, position)
         .forEach(
             (partition, response) ->
                 startPositions.put(
@@ -71,12 +71,12 @@ public final class StartOffsets {
   private Map<TopicPartition, CompletableFuture<StartPosition>> startPositionsSince(
       Collection<TopicPartition> partitions, long sinceMs) {
     Map<TopicPartition, CompletableFuture<LeaderOffset>> ends =
-        list(partitions, new Position.Latest());
+        listOffsets(partitions, new Position.Latest());
     CompletionStage<Map<TopicPartition, CompletableFuture<LeaderOffset>>> timeOffsets =
         whenAllDone(ends.values())
             .thenApply(
                 done ->
-                    list(
+                    listOffsets(
                         partitions.stream()
                             .filter(partition -> !of(partition, ends).isCompletedExceptionally())
                             .toList(),
@@ -101,7 +101,7 @@ public final class StartOffsets {
         : new StartPosition(end.offset(), OptionalLong.empty());
   }
 
-  private Map<TopicPartition, CompletableFuture<LeaderOffset>> list(
+  private Map<TopicPartition, CompletableFuture<LeaderOffset>> listOffsets(
       Collection<TopicPartition> partitions, Position position) {
     return leaders.listOffsets(
         partitions.stream()

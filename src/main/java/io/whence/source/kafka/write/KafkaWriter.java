@@ -140,10 +140,10 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   }
 
   @Override
-  public Map<String, String> appendSettings(String topic) {
+  public Map<String, String> fetchAppendSettings(String topic) {
     requireWritable(topic);
     try (KafkaWait unused = KafkaWait.begin()) {
-      return admin.appendSettings(topic);
+      return admin.fetchAppendSettings(topic);
     } catch (TopicAuthorizationException e) {
       return Map.of(); // Producing does not require DESCRIBE_CONFIGS.
     } catch (KafkaException e) {
@@ -172,7 +172,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
         try {
           cancellation.check();
           FollowedTopic topic = requireWritable(trim.partition().topic());
-          topic.identify(trim.partition().partition());
+          topic.partitionIdentifier(trim.partition().partition());
           if (!verifiedTopics.contains(topic.name())) {
             requireNotRecreated(topic);
             verifiedTopics.add(topic.name());
@@ -219,7 +219,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   }
 
   private TopicId topicId(TopicPartition partition) {
-    return requireWritable(partition.topic()).identify(partition.partition()).topicId();
+    return requireWritable(partition.topic()).partitionIdentifier(partition.partition()).topicId();
   }
 
   private FollowedTopic requireWritable(String topic) {

@@ -89,7 +89,7 @@ final class TopicAdmin {
    * Returns the topic settings that affect appends (cleanup policy, retention, timestamps and
    * maximum message size), including the brokers' defaults.
    */
-  Map<String, String> appendSettings(String name) {
+  Map<String, String> fetchAppendSettings(String name) {
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
     Map<String, String> settings = new HashMap<>();
     for (Config config :

@@ -17,7 +17,7 @@ class BatchHeaderScannerTest {
   private static byte[] batch(long baseOffset, int lastOffsetDelta, int epoch) {
     return ByteBuffer.allocate(SIZE)
         .putLong(BatchFormat.BASE_OFFSET, baseOffset)
-        .putInt(BatchFormat.LENGTH, SIZE - BatchFormat.UNCOUNTED_BYTES)
+        .putInt(BatchFormat.LENGTH, SIZE - BatchFormat.LOG_OVERHEAD)
         .putInt(BatchFormat.PARTITION_LEADER_EPOCH, epoch)
         .put(BatchFormat.MAGIC, BatchFormat.MAGIC_V2)
         .putInt(BatchFormat.LAST_OFFSET_DELTA, lastOffsetDelta)

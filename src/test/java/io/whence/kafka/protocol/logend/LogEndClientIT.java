@@ -35,8 +35,7 @@ class LogEndClientIT {
   private TopicId id;
 
   @Test
-  void listLogEnds_returnsEndOffsetsUnlessMetadataIsStaleOrBrokerIsPaused()
-      throws Exception {
+  void listLogEnds_returnsEndOffsetsUnlessMetadataIsStaleOrBrokerIsPaused() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "ends", 2);

@@ -117,7 +117,7 @@ class OnDemandTopicsTest {
 
     assertThat(topics.opened).containsEntry("small", 6);
     assertThat(topics.opened.values().stream().mapToInt(count -> count).sum())
-        .isBetween(StartPacer.MAX_BURST, 999);
+        .isBetween(IndexStartRateLimiter.MAX_BURST, 999);
   }
 
   @Test
@@ -217,8 +217,8 @@ class OnDemandTopicsTest {
   }
 
   @Test
-  void indexStateReceivedFromAnotherNode_preservesWhetherIndexWasStartedManually(@TempDir Path other)
-      throws IOException {
+  void indexStateReceivedFromAnotherNode_preservesWhetherIndexWasStartedManually(
+      @TempDir Path other) throws IOException {
     FollowedTopic pinned = topics.add("pinned", 1);
     FollowedTopic queried = topics.add("queried", 1);
     onDemand.start(pinned, 0);

@@ -91,7 +91,8 @@ class CompactionStatusTest {
   }
 
   @Test
-  void prependingRecordsDownloadedBeforeRestart_requiresAnotherCompactionCheck() throws IOException {
+  void prependingRecordsDownloadedBeforeRestart_requiresAnotherCompactionCheck()
+      throws IOException {
     status.markPolicyCompacted();
     status.recordFinalCheck(at(20), 1);
     backfill(BEFORE_STARTUP);

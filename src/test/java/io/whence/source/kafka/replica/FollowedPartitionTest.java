@@ -80,7 +80,7 @@ class FollowedPartitionTest {
   /** A Fetch response was in flight when the truncation was scheduled. */
   @Test
   void snapshotAfterTruncation_failsWithNotReadyUntilReplicaCatchesUpAgain() {
-    int before = partition.truncations();
+    int before = partition.truncationCount();
     assertThat(partition.refetchFrom(0)).isTrue();
     assertThat(partition.refetchFrom(0)).as("a truncation is pending").isFalse();
     assertThat(partition.snapshot().highWatermark()).as("not truncated yet").isEqualTo(3);
@@ -90,7 +90,7 @@ class FollowedPartitionTest {
 
     assertThat(partition.position().nextOffset()).isZero();
 
-    assertThat(partition.truncations()).isGreaterThan(before);
+    assertThat(partition.truncationCount()).isGreaterThan(before);
     assertReason(partition, ErrorReason.NOT_READY);
     TestPartitions.catchUp(partition, leader);
     assertThat(partition.snapshot().highWatermark()).isEqualTo(3);
