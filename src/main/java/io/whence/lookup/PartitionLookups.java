@@ -227,6 +227,7 @@ public final class PartitionLookups {
     Uni<Void> confirm() {
       reads.ensureSnapshotTable(keys.size());
       if (!reads.usesBrokers() || reads.isConfirmationComplete()) {
+        searchBatchesInMemory();
         return Uni.createFrom().voidItem();
       }
       for (K key : keys) {
@@ -236,9 +237,7 @@ public final class PartitionLookups {
         }
       }
       CompletableFuture<?> confirmation = startConfirmation(options.brokerWait());
-      for (int i = 0; search.supportsInMemorySearch() && i < keys.size(); i++) {
-        inMemoryResults.set(i, trySearchInMemory(keys.get(i)));
-      }
+      searchBatchesInMemory();
       return Uni.createFrom()
           .completionStage(confirmation)
           .invoke(PartitionLookups.this::applyConfirmation)
@@ -263,7 +262,7 @@ public final class PartitionLookups {
         TopicPartition partition = partitionOf.apply(keys.get(i));
         if (inMemoryResults.get(i) == null
             || topic(partition.topic()).isOutdated(partition.partition())) {
-          inMemoryResults.set(i, trySearchInMemory(keys.get(i)));
+          inMemoryResults.set(i, trySearchInMemory(keys.get(i), localSnapshot(keys.get(i))));
         }
         if (inMemoryResults.get(i) == null) {
           remaining.add(keys.get(i));
@@ -272,14 +271,41 @@ public final class PartitionLookups {
       return remaining;
     }
 
-    private @Nullable T trySearchInMemory(K key) {
-      TopicPartition partition = partitionOf.apply(key);
+    private void searchBatchesInMemory() {
+      if (!search.supportsInMemorySearch()) {
+        return;
+      }
+      for (int start = 0; start < keys.size(); start += Search.BATCH_SIZE) {
+        options.brokerWait().cancellation().check();
+        int end = Math.min(keys.size(), start + Search.BATCH_SIZE);
+        @Nullable LogSnapshot[] logs = new LogSnapshot[end - start];
+        for (int i = start; i < end; i++) {
+          logs[i - start] = localSnapshot(keys.get(i));
+        }
+        search.searchBatchInMemory(
+            keys.subList(start, end), logs, inMemoryResults.subList(start, end));
+        for (int i = start; i < end; i++) {
+          if (inMemoryResults.get(i) == null) {
+            inMemoryResults.set(i, trySearchInMemory(keys.get(i), logs[i - start]));
+          }
+        }
+      }
+    }
+
+    private @Nullable LogSnapshot localSnapshot(K key) {
       try {
-        LogSnapshot log = views().localSnapshot(partition);
+        return views().localSnapshot(partitionOf.apply(key));
+      } catch (RuntimeException e) {
+        return null; // The view falls back to a peer or broker, or reports the failure.
+      }
+    }
+
+    private @Nullable T trySearchInMemory(K key, @Nullable LogSnapshot log) {
+      try {
         return log == null ? null : search.searchInMemory(key, log);
       } catch (RuntimeException e) {
         options.brokerWait().cancellation().check();
-        return null; // The view falls back to a peer or broker, or reports the failure.
+        return null; // The full search reports the failure.
       }
     }
 

@@ -1,6 +1,8 @@
 package io.whence.lookup;
 
 import io.whence.log.LogSnapshot;
+import io.whence.resolve.SearchBatch;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface Search<K, T> {
+  int BATCH_SIZE = SearchBatch.CAPACITY;
+
   T search(K key, PartitionAccess partition);
 
   /**
@@ -20,6 +24,15 @@ public interface Search<K, T> {
   default @Nullable T searchInMemory(K key, LogSnapshot log) {
     return null;
   }
+
+  /**
+   * An optional, faster form of {@link #searchInMemory} for up to {@link #BATCH_SIZE} keys. It sets
+   * the results that it can compute, and leaves the others null.
+   *
+   * @param logs the snapshot for each key, or null if the key must be skipped
+   */
+  default void searchBatchInMemory(
+      List<K> keys, @Nullable LogSnapshot[] logs, List<@Nullable T> results) {}
 
   /** Returns whether {@link #searchInMemory} is implemented. */
   default boolean supportsInMemorySearch() {

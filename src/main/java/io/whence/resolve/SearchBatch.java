@@ -3,6 +3,7 @@ package io.whence.resolve;
 import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
+import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.TimelineBatch;
 import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,11 @@ public final class SearchBatch {
 
   public @Nullable LogSnapshot log(int index) {
     return logs[index];
+  }
+
+  /** Returns the segment timeline (time index) that the last search used for a log. */
+  @Nullable SegmentTimeline timeline(int index) {
+    return timelineBatch.timeline(index);
   }
 
   /** Releases the logs, so that a pooled batch does not retain them. */

@@ -203,6 +203,11 @@ public final class TimelineBatch {
     return timeline.setAttributes(part, hit);
   }
 
+  /** Returns the timeline that was set for a slot. */
+  public @Nullable SegmentTimeline timeline(int slot) {
+    return timelines[slot];
+  }
+
   /**
    * Returns whether the timeline has a record before the record that {@link #firstAtOrAfter} found.
    */

@@ -11,7 +11,9 @@ import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.RecordStamp;
 import io.whence.model.Resolution;
+import io.whence.model.TimeWindow;
 import io.whence.model.TimestampType;
+import io.whence.model.WindowResolution;
 
 /** Compares {@link SearchBatch} with single lookups. */
 public final class Batches {
@@ -46,6 +48,23 @@ public final class Batches {
     Resolution single = new LogResolver().resolve(log, position, isolation, Cancellation.NONE);
     Resolution batched = result(batch, position, single.origin());
     assertThat(batched).as("batch: %s %s", position, isolation).isEqualTo(single);
+  }
+
+  /**
+   * Checks that a window resolved in a batch equals the same window resolved alone, and returns
+   * whether the batch resolved it.
+   */
+  public static boolean requireConsistent(
+      LogSnapshot log, TimeWindow window, IsolationLevel isolation) {
+    WindowBatch batch = new WindowBatch();
+    batch.set(LAST, log);
+    WindowResolution batched = batch.resolve(LAST + 1, window, isolation)[LAST];
+    if (batched != null) {
+      WindowResolution single =
+          new LogResolver().resolveWindow(log, window, isolation, Cancellation.NONE);
+      assertThat(batched).as("batch: %s %s", window, isolation).isEqualTo(single);
+    }
+    return batched != null;
   }
 
   private static Resolution result(SearchBatch batch, Position position, Origin origin) {

@@ -120,7 +120,7 @@ class ConcurrentReplicaLookupTest {
     }
 
     @Override
-    public boolean isFromReplicatedLog() {
+    public boolean isStillValid() {
       return random.nextInt(20) > 0;
     }
   }

@@ -356,6 +356,7 @@ class FollowedHeadOracleTest {
 
     private void checkWindow(long firstMs, long secondMs, IsolationLevel isolation) {
       TimeWindow window = new TimeWindow(Math.min(firstMs, secondMs), Math.max(firstMs, secondMs));
+      Batches.requireConsistent(log, window, isolation);
       runQuery(() -> resolver.resolveWindow(log, window, isolation, Cancellation.NONE))
           .ifPresentOrElse(
               found -> {

@@ -77,7 +77,7 @@ final class LeaderCleaner {
     }
 
     @Override
-    public boolean isFromReplicatedLog() {
+    public boolean isStillValid() {
       return true;
     }
   }

@@ -65,6 +65,7 @@ class PreloadedLogOracleTest {
   private final Random random = Seeds.random(this);
   private final List<byte[]> batches = new ArrayList<>();
   private boolean sawSortedTimestamps;
+  private int batchedWindows;
   private long nextOffset;
   private long nowMs = 1_000;
 
@@ -93,6 +94,7 @@ class PreloadedLogOracleTest {
   @Test
   void outOfOrderLogIndexedInMemory_lookupsEqualBruteForceWithoutReadingFiles() throws IOException {
     checkVariants(TimestampPattern.JITTERED, Restart.UPGRADE);
+    assertThat(batchedWindows).isPositive();
   }
 
   @Test
@@ -240,6 +242,7 @@ class PreloadedLogOracleTest {
         new TimeWindow(fromMs, fromMs + 1 + random.nextLong(random.nextBoolean() ? 3 : nowMs));
     WindowResolution found = resolver.resolveWindow(log, window, isolation, NONE);
     assertThat(BruteForce.comparable(found)).isEqualTo(oracle.resolveWindow(window, isolation));
+    batchedWindows += Batches.requireConsistent(log, window, isolation) ? 1 : 0;
     TimeBuckets buckets = RandomQueries.buckets(fromMs, window.toMs(), random).orElseThrow();
     Histogram histogram = resolver.histogram(log, buckets, isolation, NONE);
     assertThat(histogram.counts()).isEqualTo(oracle.histogram(buckets, 0, isolation));

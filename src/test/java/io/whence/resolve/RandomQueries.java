@@ -174,6 +174,7 @@ final class RandomQueries {
     Object actual =
         BruteForce.comparable(
             resolver.resolveWindow(snapshot, window, isolation, Cancellation.NONE));
+    Batches.requireConsistent(snapshot, window, isolation);
     Object expected = oracle.resolveWindow(window, isolation);
     if (!actual.equals(expected)) {
       throw new AssertionError(mismatchMessage(window + " " + isolation, expected, actual));

@@ -16,6 +16,7 @@ import io.whence.model.WindowResolution;
 import io.whence.remote.Bounded;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
+import io.whence.resolve.WindowBatch;
 import io.whence.service.call.CallScope;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.EventTimeFields;
@@ -42,6 +43,7 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   private final CallScope scope;
   private final PartitionLookups lookups;
   private final IsolationLevel isolation;
+  private final WindowBatch batch = new WindowBatch();
   private final ResultTally tally = new ResultTally();
   private final List<Query> queries = new ArrayList<>();
   private final List<Key> keys = new ArrayList<>();
@@ -133,6 +135,24 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
         ? new Bounded<>(
             resolver.resolveWindow(log, key.window(), isolation, scope.cancellation()), null)
         : null;
+  }
+
+  @Override
+  public void searchBatchInMemory(
+      List<Key> batchKeys,
+      @Nullable LogSnapshot[] logs,
+      List<@Nullable Bounded<WindowResolution>> results) {
+    for (int start = 0, end = 0; start < batchKeys.size(); start = end) {
+      TimeWindow window = batchKeys.get(start).window();
+      for (; end < batchKeys.size() && batchKeys.get(end).window().equals(window); end++) {
+        batch.set(end - start, logs[end]);
+      }
+      @Nullable WindowResolution[] resolved = batch.resolve(end - start, window, isolation);
+      for (int i = 0; i < resolved.length; i++) {
+        WindowResolution result = resolved[i];
+        results.set(start + i, result == null ? null : new Bounded<>(result, null));
+      }
+    }
   }
 
   private EncodedMessage response(
