@@ -423,6 +423,39 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
         socket::close);
   }
 
+  /** Returns a caller that lists the log ends on the broker before each call of a session. */
+  Session afterKafkaLatest(Session session) {
+    Session logEnds = kafkaLatest();
+    Caller first = logEnds.callers().get(0);
+    Caller second = session.callers().get(0);
+    Caller both =
+        new Caller() {
+          @Override
+          public void prepare() throws Exception {
+            first.prepare();
+            second.prepare();
+          }
+
+          @Override
+          public void call() throws Exception {
+            first.call();
+            second.call();
+          }
+
+          @Override
+          public void check() {
+            first.check();
+            second.check();
+          }
+        };
+    return new Callers(
+        List.of(both),
+        () -> {
+          logEnds.close();
+          session.close();
+        });
+  }
+
   private void checkEnds(long[] ends) {
     require(
         LongStream.of(ends).filter(end -> end >= lab.plan.records()).count()

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Compares the Kafka source with the broker that it replicates, on a realistic topic with jittered
@@ -36,6 +35,28 @@ final class KafkaSourceMeasurement implements Measurement {
   private static final String ALL_FOUND = "`at_or_after`, no idle partition";
   private static final String WINDOW = "`ResolveWindow`, against two ListOffsets";
   private static final String STALE = ", up to " + Staleness.LIMIT_MS + " ms stale";
+  private static final String CONFIRMED = "ListOffsets `latest` on a bare socket, then ";
+
+  /**
+   * The parts of a confirmed lookup, run one after the other under live traffic. They omit the
+   * Fetch of new records, and the encoding and decoding of ListOffsets.
+   */
+  private static final List<Row> CONFIRMATION_BOUNDS =
+      List.of(
+          new Row(CONFIRMED + "a no-op RPC", c -> c.afterKafkaLatest(c.noOp(false)), BY_TIME, 1, 0),
+          new Row(
+              CONFIRMED + "`at_or_before` without a confirmation",
+              c -> c.afterKafkaLatest(c.atOrBeforeWithIdle(Optional.of(new Staleness()))),
+              BY_TIME,
+              1,
+              0),
+          new Row(
+              CONFIRMED + "`ResolveWindow` without a confirmation",
+              c -> c.afterKafkaLatest(c.windowWithIdle(Optional.of(new Staleness()))),
+              BY_TIME,
+              2,
+              0));
+
   private static final List<Row> ROWS =
       List.of(
           new Row("`at_or_after`", c -> c.atOrAfterWithIdle(Optional.empty()), BY_TIME, 1, 25),
@@ -83,7 +104,7 @@ final class KafkaSourceMeasurement implements Measurement {
           conditions,
           List.of(
               latencyTable(settings, idle, live),
-              lowerBounds(idle),
+              lowerBounds(idle, live),
               throughput,
               new Table(
                   "Cold against warm",
@@ -117,6 +138,8 @@ final class KafkaSourceMeasurement implements Measurement {
       sessions.put(NO_OP, calls.noOp(false));
       sessions.put(NO_OP_COLUMNAR, calls.noOp(true));
       sessions.put(NO_SEARCH, calls.withoutSearch());
+    } else {
+      CONFIRMATION_BOUNDS.forEach(row -> sessions.put(row.title, row.session.apply(calls)));
     }
     rows.forEach(row -> sessions.put(row.title, row.session.apply(calls)));
     return run(sessions, settings, warmUpPasses);
@@ -162,17 +185,17 @@ final class KafkaSourceMeasurement implements Measurement {
         rows);
   }
 
-  private static Table lowerBounds(Map<String, Sample> samples) {
-    double kafka = samples.get(BY_TIME).p50Ms();
-    return new Table(
-        "Lower bounds",
-        List.of("call", "ms", "speedup"),
-        Stream.of(NO_OP, NO_OP_COLUMNAR, NO_SEARCH)
-            .map(
-                name ->
-                    List.<Object>of(
-                        name, samples.get(name).p50Ms(), kafka / samples.get(name).p50Ms()))
-            .toList());
+  private static Table lowerBounds(Map<String, Sample> idle, Map<String, Sample> live) {
+    List<List<Object>> rows = new ArrayList<>();
+    for (String name : List.of(NO_OP, NO_OP_COLUMNAR, NO_SEARCH)) {
+      double ms = idle.get(name).p50Ms();
+      rows.add(List.of(name, ms, idle.get(BY_TIME).p50Ms() / ms));
+    }
+    for (Row row : CONFIRMATION_BOUNDS) {
+      double ms = live.get(row.title).p50Ms();
+      rows.add(List.of(row.title, ms, row.kafkaCalls * live.get(row.baseline).p50Ms() / ms));
+    }
+    return new Table("Lower bounds", List.of("call", "ms", "speedup"), rows);
   }
 
   private Table throughput(FollowingCalls calls, Settings settings) throws Exception {
