@@ -8,7 +8,9 @@ import io.smallrye.mutiny.helpers.Subscriptions;
 import io.whence.grpc.GrpcErrors;
 import io.whence.model.WhenceException;
 import io.whence.service.call.RequestContext;
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -19,13 +21,24 @@ import org.jspecify.annotations.Nullable;
  * An in-process gRPC call that connects a blocking stub to the request dispatcher without
  * serializing messages. Listener callbacks are submitted under a lock to keep them in order.
  * Holding the lock is safe because a blocking stub's executor only queues the callbacks.
+ *
+ * <p>A stream reads a few responses ahead of the client, as a socket buffer would. Otherwise the
+ * handler would be idle while each response is handed over to the client's thread.
  */
 final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.Signal {
+  private static final int READ_AHEAD_RESPONSES = 8;
+
   private final BiFunction<Q, RequestContext.Signal, Multi<R>> operation;
   private final Executor callbacks;
   private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
   private final DeferredDemand subscriber = new DeferredDemand();
+  private final Queue<R> undelivered = new ArrayDeque<>();
   private @Nullable Listener<R> listener;
+  private long clientDemand;
+
+  /** Notifies the listener of the call's status, once all responses have been delivered. */
+  private @Nullable Runnable pendingClose;
+
   private boolean closed;
 
   LocalCall(BiFunction<Q, RequestContext.Signal, Multi<R>> operation, Executor callbacks) {
@@ -36,6 +49,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
   @Override
   public void start(Listener<R> responseListener, Metadata headers) {
     listener = responseListener;
+    subscriber.demand.request(READ_AHEAD_RESPONSES);
   }
 
   @Override
@@ -48,6 +62,10 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
 
   @Override
   public void request(int count) {
+    synchronized (this) {
+      clientDemand += count;
+      deliverPending();
+    }
     subscriber.demand.request(count);
   }
 
@@ -55,7 +73,10 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
   public void cancel(@Nullable String message, @Nullable Throwable cause) {
     cancelled.complete(true);
     subscriber.demand.cancel();
-    close(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
+    synchronized (this) {
+      undelivered.clear();
+      close(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
+    }
   }
 
   @Override
@@ -71,14 +92,26 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
 
   private synchronized void deliver(R response) {
     if (!closed) {
-      callbacks.execute(() -> Objects.requireNonNull(listener).onMessage(response));
+      undelivered.add(response);
+      deliverPending();
     }
   }
 
   private synchronized void close(Status status, Metadata trailers) {
     if (!closed) {
+      pendingClose = () -> Objects.requireNonNull(listener).onClose(status, trailers);
+      deliverPending();
+    }
+  }
+
+  private synchronized void deliverPending() {
+    for (; clientDemand > 0 && !undelivered.isEmpty(); clientDemand--) {
+      R response = undelivered.remove();
+      callbacks.execute(() -> Objects.requireNonNull(listener).onMessage(response));
+    }
+    if (pendingClose != null && undelivered.isEmpty() && !closed) {
       closed = true;
-      callbacks.execute(() -> Objects.requireNonNull(listener).onClose(status, trailers));
+      callbacks.execute(pendingClose);
     }
   }
 
