@@ -52,7 +52,7 @@ public final class GroupsCommand implements Callable<Integer> {
 
   // Accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--list", hidden = true)
-  private boolean ignoredListFlag;
+  private boolean unusedListFlag;
 
   @Parameters(
       arity = "0..1",

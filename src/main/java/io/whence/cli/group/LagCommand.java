@@ -132,10 +132,10 @@ public final class LagCommand implements Callable<Integer> {
 
   // The next two options are accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--describe", hidden = true)
-  private boolean ignoredDescribeFlag;
+  private boolean unusedDescribeFlag;
 
   @Option(names = "--verbose", hidden = true)
-  private boolean ignoredVerboseFlag;
+  private boolean unusedVerboseFlag;
 
   @Option(
       names = "--watch",

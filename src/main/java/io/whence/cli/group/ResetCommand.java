@@ -102,7 +102,7 @@ public final class ResetCommand implements Callable<Integer> {
 
   // Accepted and ignored, for compatibility with kafka-consumer-groups.
   @Option(names = "--reset-offsets", hidden = true)
-  private boolean ignoredResetOffsetsFlag;
+  private boolean unusedResetOffsetsFlag;
 
   @ArgGroup(exclusive = true, multiplicity = "1")
   private ResetTargetOptions target = new ResetTargetOptions();

@@ -140,7 +140,7 @@ final class FollowedCompactor {
   }
 
   private long rewrite(Pass pass, CompactionGroup group) throws IOException {
-    if (!pass.leader().isFromReplicatedLog()) {
+    if (!pass.leader().isStillValid()) {
       throw new CancellationException("the leader's log was replaced");
     }
     CompactionGroup remainingGroup = withoutDeletedSegments(pass, group);

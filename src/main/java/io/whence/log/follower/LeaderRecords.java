@@ -21,5 +21,5 @@ public interface LeaderRecords {
    *
    * @throws IOException if the identity of the log cannot be determined
    */
-  boolean isFromReplicatedLog() throws IOException;
+  boolean isStillValid() throws IOException;
 }

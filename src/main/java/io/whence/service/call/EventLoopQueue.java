@@ -19,7 +19,7 @@ import java.util.Optional;
  * retains only its request, which {@link RequestMemoryQuota} counts, and at most a small partial
  * response. Thread-safe.
  */
-public final class LoopQueue {
+public final class EventLoopQueue {
   public static final int MAX_WORKER_TASKS = 4;
 
   static final int MAX_WORKER_TASKS_PER_CONNECTION = 2;
@@ -43,7 +43,7 @@ public final class LoopQueue {
   private long totalWaitingBytes;
   private boolean taskRunning;
 
-  LoopQueue(CallThreads threads, EventLoop loop) {
+  EventLoopQueue(CallThreads threads, EventLoop loop) {
     this.threads = threads;
     this.loop = loop;
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class SliceScheduler {
   private final CallThreads threads;
-  private final Map<EventLoop, LoopQueue> queues = new ConcurrentHashMap<>();
+  private final Map<EventLoop, EventLoopQueue> queues = new ConcurrentHashMap<>();
 
   SliceScheduler(CallThreads threads) {
     this.threads = threads;
@@ -32,7 +32,7 @@ final class SliceScheduler {
   private void scheduleRemainingWork(
       PendingTask pending, SlicedTask.AdvanceStatus status, EventLoop loop) {
     if (status == SlicedTask.AdvanceStatus.YIELD) {
-      queues.computeIfAbsent(loop, key -> new LoopQueue(threads, key)).add(pending);
+      queues.computeIfAbsent(loop, key -> new EventLoopQueue(threads, key)).add(pending);
     } else if (status == SlicedTask.AdvanceStatus.NEEDS_IO) {
       pending.finishOnWorker(threads, () -> {});
     } else if (pending.claim()) {

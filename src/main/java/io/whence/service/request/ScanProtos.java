@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Converts the options for scanning records on a broker from protobuf, and converts bounded results
- * to protobuf. A bounded result comes from a scan that stopped at a limit, and lists the offsets
- * that were not searched.
+ * Parses the protobuf options that limit record scans on a broker, and converts bounded results to
+ * protobuf. A bounded result comes from a scan that stopped at a limit, and lists the offsets that
+ * were not searched.
  */
 public final class ScanProtos {
   private ScanProtos() {}

@@ -50,7 +50,7 @@ final class ReadYourWrites {
                             wait)
                         .withoutIndexRequests();
                 PartitionLookups lookups = PartitionLookups.openWithCachedMetadata(source, options);
-                // The search itself does nothing. Its freshness rule makes the lookup wait for the
+                // Run a no-op lookup, because FreshnessRule.always() makes it wait for the
                 // replicas to catch up.
                 return lookups.run(
                     lookups.topic(topic).select(partitions),

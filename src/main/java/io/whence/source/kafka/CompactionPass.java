@@ -115,9 +115,9 @@ final class CompactionPass implements LeaderRecords {
     }
   }
 
-  /** Returns whether the replica was not truncated and the topic not recreated during this pass. */
+  /** Returns false if the replica was truncated or the topic was recreated during this pass. */
   @Override
-  public boolean isFromReplicatedLog() throws IOException {
+  public boolean isStillValid() throws IOException {
     return initialTruncationCount == replica.truncationCount() && fetcher.isSameTopic(replica);
   }
 }

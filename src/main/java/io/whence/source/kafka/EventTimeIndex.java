@@ -72,7 +72,9 @@ public final class EventTimeIndex {
     return setting.overrides().keySet().stream()
         .filter(topic -> !topics.contains(topic))
         .sorted()
-        .map("event-time-topics names topic '%s', which this source does not have"::formatted)
+        .map(
+            "topic '%s' is listed in event-time-topics but does not exist in this source"
+                ::formatted)
         .toList();
   }
 

@@ -148,7 +148,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   @Override
   public synchronized void deleteIndex(String name, TopicId id) throws IOException {
     if (find(name).filter(topic -> topic.id().equals(id) && topic.isIndexed()).isPresent()) {
-      return; // Keep the files, because the topic is indexed again after a rebalance.
+      return; // A rebalance has caused the topic to be indexed again, so keep its files.
     }
     released.closeTopic(id);
     for (int number : ReplicaDirectories.storedPartitions(directory, id, name)) {

@@ -1,12 +1,12 @@
 package io.whence.log.follower;
 
-import static io.whence.log.follower.FollowedCompactionTest.appendRandom;
-import static io.whence.log.follower.FollowedCompactionTest.batch;
-import static io.whence.log.follower.FollowedCompactionTest.compact;
-import static io.whence.log.follower.FollowedCompactionTest.contents;
-import static io.whence.log.follower.FollowedCompactionTest.filtered;
-import static io.whence.log.follower.FollowedCompactionTest.hasFileWithSuffix;
-import static io.whence.log.follower.FollowedCompactionTest.names;
+import static io.whence.log.follower.ReplicaCompactionTest.appendRandom;
+import static io.whence.log.follower.ReplicaCompactionTest.batch;
+import static io.whence.log.follower.ReplicaCompactionTest.compact;
+import static io.whence.log.follower.ReplicaCompactionTest.contents;
+import static io.whence.log.follower.ReplicaCompactionTest.filtered;
+import static io.whence.log.follower.ReplicaCompactionTest.hasFileWithSuffix;
+import static io.whence.log.follower.ReplicaCompactionTest.names;
 import static io.whence.model.IsolationLevel.READ_UNCOMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests truncating, restarting and trimming a replica during a compaction pass. */
-class FollowedCompactionRacesTest {
+class ReplicaCompactionRacesTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final LongPredicate EVERY_THIRD_OFFSET = offset -> offset % 3 == 0;
 

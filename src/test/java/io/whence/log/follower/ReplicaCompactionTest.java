@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a replica removes exactly the records that its leader has compacted. */
-class FollowedCompactionTest {
+class ReplicaCompactionTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final LongPredicate EVERY_THIRD_OFFSET = offset -> offset % 3 == 0;
 
@@ -72,7 +72,7 @@ class FollowedCompactionTest {
     return follower.log().removeCompactedRecords(leader(leaderHas, true));
   }
 
-  static LeaderRecords leader(LongPredicate leaderHas, boolean isFromReplicatedLog) {
+  static LeaderRecords leader(LongPredicate leaderHas, boolean isStillValid) {
     return new LeaderRecords() {
       @Override
       public boolean containsRecord(long offset, long timestampMs) {
@@ -80,8 +80,8 @@ class FollowedCompactionTest {
       }
 
       @Override
-      public boolean isFromReplicatedLog() {
-        return isFromReplicatedLog;
+      public boolean isStillValid() {
+        return isStillValid;
       }
     };
   }
@@ -170,7 +170,7 @@ class FollowedCompactionTest {
             }
 
             @Override
-            public boolean isFromReplicatedLog() throws IOException {
+            public boolean isStillValid() throws IOException {
               throw new IOException("timed out");
             }
           };
@@ -262,7 +262,7 @@ class FollowedCompactionTest {
 
   @Test
   void crashAtAnyCompactionStep_losesNoRetainedRecord() throws IOException {
-    System.out.println("FollowedCompactionTest seed " + SEED);
+    System.out.println("ReplicaCompactionTest seed " + SEED);
     Map<IsolationLevel, List<Long>> before;
     long position;
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {

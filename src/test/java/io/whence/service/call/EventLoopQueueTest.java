@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the fairness, cancellation and deadlines of large calls from several connections on one
  * event loop.
  */
-class LoopQueueTest extends TimestampLookupFixture {
+class EventLoopQueueTest extends TimestampLookupFixture {
   private final Connection busyConnection = new Connection();
   private final Connection quietConnection = new Connection();
 
@@ -44,7 +44,7 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void callsWaitingForDisk_doNotDelayInMemoryCallsOnAnyConnection() {
-    send(busyConnection, "files", 2 * LoopQueue.MAX_WORKER_TASKS);
+    send(busyConnection, "files", 2 * EventLoopQueue.MAX_WORKER_TASKS);
     loop.runLoop();
 
     List<RecordedResponses> otherConnection = send(quietConnection, "memory", 2);
@@ -60,12 +60,12 @@ class LoopQueueTest extends TimestampLookupFixture {
   void oneConnection_cannotTakeAllWorkerSlots() {
     List<RecordedResponses> first = send(busyConnection, "files", 10);
     loop.runLoop();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
+    assertThat(loop.work).hasSize(EventLoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
 
     List<RecordedResponses> second = send(quietConnection, "files", 10);
     send(new Connection(), "files", 1);
     loop.runLoop();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_WORKER_TASKS);
+    assertThat(loop.work).hasSize(EventLoopQueue.MAX_WORKER_TASKS);
 
     loop.runAll();
     assertThat(first).extracting(RecordedResponses::status).containsOnly("OK");
@@ -81,7 +81,7 @@ class LoopQueueTest extends TimestampLookupFixture {
     send(new Connection(), "files", 1);
     List<RecordedResponses> third = send(new Connection(), "files", 1);
     loop.runLoop();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_WORKER_TASKS);
+    assertThat(loop.work).hasSize(EventLoopQueue.MAX_WORKER_TASKS);
 
     loop.work.remove().run();
     loop.work.remove().run();
@@ -96,7 +96,7 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void noFreeWorkerSlot_callReleasesItsBuffersAndRestartsLater() {
-    send(busyConnection, "files", LoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
+    send(busyConnection, "files", EventLoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
     loop.runLoop();
 
     List<RecordedResponses> late = send(busyConnection, "late files", 3);
@@ -120,7 +120,7 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void callCancelledWhileWaitingForWorkerSlot_isNoLongerCountedAsInFlight() {
-    send(quietConnection, "files", LoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
+    send(quietConnection, "files", EventLoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
     try (Context.CancellableContext client = Context.current().withCancellation()) {
       List<RecordedResponses> cancelled = new ArrayList<>();
       client.run(() -> cancelled.addAll(send(quietConnection, "files", 5)));
@@ -176,7 +176,7 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @Test
   void deadlinePassesWhileQueued_failsWithDeadlineExceeded() {
-    send(busyConnection, "files", LoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
+    send(busyConnection, "files", EventLoopQueue.MAX_WORKER_TASKS_PER_CONNECTION);
     List<RecordedResponses> queued = send(busyConnection, "files", 1);
     loop.runLoop();
     assertThat(loop.timers).hasSize(3);

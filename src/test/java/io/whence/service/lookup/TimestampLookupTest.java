@@ -7,7 +7,7 @@ import io.whence.grpc.GrpcCalls;
 import io.whence.grpc.RecordedResponses;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
-import io.whence.service.call.LoopQueue;
+import io.whence.service.call.EventLoopQueue;
 import io.whence.v1.Origin;
 import io.whence.v1.TimestampQuery;
 import java.util.ArrayList;
@@ -115,7 +115,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
       GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));
     }
     loop.runLoop();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_WORKER_TASKS);
+    assertThat(loop.work).hasSize(EventLoopQueue.MAX_WORKER_TASKS);
 
     loop.runAll();
 
@@ -128,7 +128,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
     logs.put("files", 300, partition -> onDisk);
     loop.workersAreFull = true;
     List<RecordedResponses> large = new ArrayList<>();
-    for (int i = 0; i < 2 * LoopQueue.MAX_WORKER_TASKS; i++) {
+    for (int i = 0; i < 2 * EventLoopQueue.MAX_WORKER_TASKS; i++) {
       RecordedResponses answer = new RecordedResponses();
       large.add(answer);
       GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));

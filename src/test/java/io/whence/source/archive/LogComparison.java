@@ -17,6 +17,7 @@ import io.whence.model.Position.Latest;
 import io.whence.model.Position.MaxTimestamp;
 import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
+import io.whence.resolve.Batches;
 import io.whence.resolve.LogResolver;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.Fixture.Answer;
@@ -122,6 +123,7 @@ record LogComparison(String label, LogSnapshot log, BruteForce oracle) {
                 RESOLVER.resolveWindow(log, window, isolation, Cancellation.NONE)))
         .as("%s %s %s", label, window, isolation)
         .isEqualTo(oracle.resolveWindow(window, isolation));
+    Batches.requireConsistent(log, window, isolation);
   }
 
   /** Compares offset lookups, in steps, from below the log start to past the log end. */

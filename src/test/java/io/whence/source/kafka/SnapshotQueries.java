@@ -72,6 +72,7 @@ final class SnapshotQueries {
                 resolver.resolveWindow(log, window, isolation, Cancellation.NONE)))
         .as("%s %s, seed %d", window, isolation, seed)
         .isEqualTo(oracle.resolveWindow(window, isolation));
+    Batches.requireConsistent(log, window, isolation);
     count++;
   }
 
