@@ -941,7 +941,7 @@ type CommitOffsetResponse struct {
 	ServerTimeMs int64 `protobuf:"varint,3,opt,name=server_time_ms,json=serverTimeMs,proto3" json:"server_time_ms,omitempty"`
 	// Whether the results for at least one group come from an earlier request with the same ID.
 	Replayed bool `protobuf:"varint,4,opt,name=replayed,proto3" json:"replayed,omitempty"`
-	// Guarantees that the source cannot provide, such as atomic guards on Kafka before 3.3.
+	// Guarantees that the source cannot provide, such as atomic guards without Kafka transactions.
 	Warnings      []string `protobuf:"bytes,5,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4261,7 +4261,7 @@ type ApplyResetResponse struct {
 	Group string `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
 	// The committed partitions, read back after the commit and sorted by topic and partition.
 	Partitions []*AppliedReset `protobuf:"bytes,3,rep,name=partitions,proto3" json:"partitions,omitempty"`
-	// Guarantees that the source cannot provide, such as an atomic reset on Kafka before 3.3.
+	// Guarantees that the source cannot provide, such as an atomic reset without Kafka transactions.
 	Warnings      []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -41,8 +41,9 @@ type GroupOffsetsServiceClient interface {
 	// Commits offsets. Each entry has its own outcome, and acknowledged commits are on disk. After
 	// DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry
 	// on the same server with the same request_id returns the original result and commits nothing
-	// twice. Servers that follow the same Kafka cluster do not share request IDs. In that case set
-	// expected_offset, and treat CONFLICT on a retry as success if offset_now equals next_offset.
+	// twice. The nodes of a Whence cluster share request IDs, but independent servers do not. If a retry
+	// can reach such a server, set expected_offset, and treat CONFLICT on the retry as success if
+	// offset_now equals next_offset.
 	CommitOffset(ctx context.Context, in *CommitOffsetRequest, opts ...grpc.CallOption) (*CommitOffsetResponse, error)
 	// Returns committed offsets. All offsets of a group come from one snapshot.
 	FetchOffset(ctx context.Context, in *FetchOffsetRequest, opts ...grpc.CallOption) (*FetchOffsetResponse, error)
@@ -161,8 +162,9 @@ type GroupOffsetsServiceServer interface {
 	// Commits offsets. Each entry has its own outcome, and acknowledged commits are on disk. After
 	// DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry
 	// on the same server with the same request_id returns the original result and commits nothing
-	// twice. Servers that follow the same Kafka cluster do not share request IDs. In that case set
-	// expected_offset, and treat CONFLICT on a retry as success if offset_now equals next_offset.
+	// twice. The nodes of a Whence cluster share request IDs, but independent servers do not. If a retry
+	// can reach such a server, set expected_offset, and treat CONFLICT on the retry as success if
+	// offset_now equals next_offset.
 	CommitOffset(context.Context, *CommitOffsetRequest) (*CommitOffsetResponse, error)
 	// Returns committed offsets. All offsets of a group come from one snapshot.
 	FetchOffset(context.Context, *FetchOffsetRequest) (*FetchOffsetResponse, error)

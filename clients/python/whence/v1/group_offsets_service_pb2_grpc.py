@@ -67,8 +67,9 @@ class GroupOffsetsServiceServicer(object):
         """Commits offsets. Each entry has its own outcome, and acknowledged commits are on disk. After
         DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry
         on the same server with the same request_id returns the original result and commits nothing
-        twice. Servers that follow the same Kafka cluster do not share request IDs. In that case set
-        expected_offset, and treat CONFLICT on a retry as success if offset_now equals next_offset.
+        twice. The nodes of a Whence cluster share request IDs, but independent servers do not. If a retry
+        can reach such a server, set expected_offset, and treat CONFLICT on the retry as success if
+        offset_now equals next_offset.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

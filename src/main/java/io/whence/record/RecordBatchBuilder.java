@@ -96,7 +96,9 @@ public final class RecordBatchBuilder {
   }
 
   private static long timestampOf(SourceRecord record, long defaultTimestampMs) {
-    return record.timestamp().orElse(Math.max(defaultTimestampMs, NO_TIMESTAMP));
+    return record.timestampMs() >= 0
+        ? record.timestampMs()
+        : Math.max(defaultTimestampMs, NO_TIMESTAMP);
   }
 
   private static int estimateSize(List<SourceRecord> records) {

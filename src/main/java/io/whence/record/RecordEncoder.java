@@ -44,7 +44,8 @@ final class RecordEncoder {
     writeNullable(record.key());
     writeNullable(record.value());
     writeVarint(record.headers().size());
-    for (SourceRecord.Header header : record.headers()) {
+    for (int i = 0; i < record.headers().size(); i++) {
+      SourceRecord.Header header = record.headers().get(i);
       writeNullable(header.key().getBytes(StandardCharsets.UTF_8));
       writeNullable(header.value());
     }

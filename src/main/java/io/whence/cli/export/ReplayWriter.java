@@ -25,11 +25,8 @@ import org.jspecify.annotations.Nullable;
  * destination partition. Not thread-safe.
  */
 final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
-  /**
-   * The number of sender threads. With two, one thread can encode a request while the other waits
-   * for the broker.
-   */
-  private static final int SENDERS = 2;
+  /** With several senders, some can encode their requests while others wait for the broker. */
+  private static final int SENDERS = 4;
 
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

@@ -141,17 +141,9 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
           Cells.time(reset.getRecord(), times),
           showsReasonInRow(reset, commonReason) ? reset.getReason() : "");
     }
-    table.setTotals(
-        "sum",
-        plan.getPartitionsCount(),
-        "",
-        "",
-        "",
-        skippedRecordsCell(resets),
-        replayedRecordsCell(resets),
-        "",
-        "",
-        "");
+    Cell skipped = skippedRecordsCell(resets);
+    Cell replayed = replayedRecordsCell(resets);
+    table.setTotals("sum", resets.size(), "", "", "", skipped, replayed, "", "", "");
     return table;
   }
 

@@ -112,10 +112,16 @@ final class WindowEncoder {
     position =
         writeRecordInfo(
             buffer, position, WindowAnswer.LAST_RECORD_FIELD_NUMBER, window.lastRecord());
-    position =
+    writeLogState(window, stalenessMs, position);
+  }
+
+  /** Writes the remaining numeric fields of an answer, which describe the log that was searched. */
+  private void writeLogState(WindowResolution window, long stalenessMs, int start) {
+    byte[] buffer = out.array();
+    int position =
         CommonFields.writeLogBounds(
             buffer,
-            position,
+            start,
             WindowAnswer.BOUNDS_FIELD_NUMBER,
             window.bounds().logStartOffset(),
             window.bounds().endOffset());

@@ -184,20 +184,21 @@ final class KafkaRecordReader {
         record.timestampType() == org.apache.kafka.common.record.TimestampType.LOG_APPEND_TIME
             ? TimestampType.LOG_APPEND_TIME
             : TimestampType.CREATE_TIME;
-    List<SourceRecord.Header> headers = new ArrayList<>();
-    for (Header header : record.headers()) {
-      headers.add(new SourceRecord.Header(header.key(), header.value()));
+    Header[] kafkaHeaders = record.headers().toArray();
+    SourceRecord.Header[] headers = new SourceRecord.Header[kafkaHeaders.length];
+    for (int i = 0; i < headers.length; i++) {
+      headers[i] = new SourceRecord.Header(kafkaHeaders[i].key(), kafkaHeaders[i].value());
     }
     return new StoredRecord(
         new RecordStamp(record.offset(), record.timestamp(), type, record.leaderEpoch().orElse(-1)),
         record.key(),
         record.value(),
-        headers);
+        List.of(headers));
   }
 
   static long sizeOf(ConsumerRecord<byte[], byte[]> record) {
     long bytes = sizeOf(record.key()) + sizeOf(record.value());
-    for (Header header : record.headers()) {
+    for (Header header : record.headers().toArray()) {
       bytes += header.key().length() + sizeOf(header.value());
     }
     return bytes;

@@ -1,5 +1,6 @@
 package io.whence.kafka.protocol.produce;
 
+import com.google.common.primitives.Longs;
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.NetworkLoop;
@@ -88,10 +89,15 @@ public final class BatchProducer implements AutoCloseable {
       List<SourceRecord> records,
       CompressionCodec codec,
       long nowMs) {
+    long[] timestampsMs = new long[records.size()];
+    for (int i = 0; i < timestampsMs.length; i++) {
+      long timestampMs = records.get(i).timestampMs();
+      timestampsMs[i] = timestampMs >= 0 ? timestampMs : nowMs;
+    }
     PendingBatch batch =
         new PendingBatch(
             new PendingBatch.Target(source, topicId, partition),
-            records.stream().map(record -> record.timestamp().orElse(nowMs)).toList(),
+            Longs.asList(timestampsMs),
             RecordBatchBuilder.buildWithCreateTime(records, codec, nowMs),
             loop.nowMs(),
             new CompletableFuture<>());
