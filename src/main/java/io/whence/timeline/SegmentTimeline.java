@@ -190,7 +190,9 @@ public final class SegmentTimeline {
         parts[i].tally(startOffset, endOffset, tally);
       }
     }
-    tail.tally(startOffset, endOffset, tally);
+    if (parts.length == 0 || endOffset > partStat(parts.length - 1, LAST_OFFSET) + 1) {
+      tail.tally(startOffset, endOffset, tally);
+    }
   }
 
   /** Finds the first record at or above an offset. */

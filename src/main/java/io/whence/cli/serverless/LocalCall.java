@@ -1,5 +1,6 @@
 package io.whence.cli.serverless;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.Signal {
   private static final int READ_AHEAD_RESPONSES = 8;
+  private static final int READ_AHEAD_BYTES = 2 << 20;
 
   private final BiFunction<Q, RequestContext.Signal, Multi<R>> operation;
   private final Executor callbacks;
@@ -34,7 +36,9 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
   private final DeferredDemand subscriber = new DeferredDemand();
   private final Queue<R> undelivered = new ArrayDeque<>();
   private @Nullable Listener<R> listener;
+  private long undeliveredBytes;
   private long clientDemand;
+  private boolean awaitingResponse;
 
   /** Notifies the listener of the call's status, once all responses have been delivered. */
   private @Nullable Runnable pendingClose;
@@ -49,7 +53,6 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
   @Override
   public void start(Listener<R> responseListener, Metadata headers) {
     listener = responseListener;
-    subscriber.demand.request(READ_AHEAD_RESPONSES);
   }
 
   @Override
@@ -66,7 +69,24 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
       clientDemand += count;
       deliverPending();
     }
-    subscriber.demand.request(count);
+    readAhead();
+  }
+
+  /** Requests the next response from the handler, unless enough responses are waiting. */
+  private void readAhead() {
+    synchronized (this) {
+      if (awaitingResponse
+          || undelivered.size() >= READ_AHEAD_RESPONSES
+          || undeliveredBytes >= READ_AHEAD_BYTES) {
+        return;
+      }
+      awaitingResponse = true;
+    }
+    subscriber.demand.request(1);
+  }
+
+  private static int sizeOf(Object response) {
+    return response instanceof MessageLite message ? message.getSerializedSize() : 0;
   }
 
   @Override
@@ -92,7 +112,9 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
 
   private synchronized void deliver(R response) {
     if (!closed) {
+      awaitingResponse = false;
       undelivered.add(response);
+      undeliveredBytes += sizeOf(response);
       deliverPending();
     }
   }
@@ -107,6 +129,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
   private synchronized void deliverPending() {
     for (; clientDemand > 0 && !undelivered.isEmpty(); clientDemand--) {
       R response = undelivered.remove();
+      undeliveredBytes -= sizeOf(response);
       callbacks.execute(() -> Objects.requireNonNull(listener).onMessage(response));
     }
     if (pendingClose != null && undelivered.isEmpty() && !closed) {
@@ -132,6 +155,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.S
     @Override
     public void onNext(R response) {
       deliver(response);
+      readAhead();
     }
 
     @Override
