@@ -107,8 +107,8 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
   }
 
   private static String missingEffect(TimestampReport report) {
-    boolean blocksRetention = !hasFutureRecords(report);
-    return "skipped by timestamp lookups" + (blocksRetention ? retentionEffect(report) : "");
+    boolean showsRetentionEffect = !hasFutureRecords(report);
+    return "skipped by timestamp lookups" + (showsRetentionEffect ? retentionEffect(report) : "");
   }
 
   private static boolean hasFutureRecords(TimestampReport report) {

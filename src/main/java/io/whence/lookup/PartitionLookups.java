@@ -250,8 +250,8 @@ public final class PartitionLookups {
     }
 
     /**
-     * Repeats the in-memory search for missing and outdated results, and returns the keys that
-     * still need a full search through a log view.
+     * Repeats the in-memory search for partitions whose snapshot has changed, and returns the keys
+     * that still need a full search through a log view.
      */
     List<K> searchInMemory() {
       if (!search.supportsInMemorySearch()) {
@@ -260,8 +260,7 @@ public final class PartitionLookups {
       List<K> remaining = new ArrayList<>();
       for (int i = 0; i < keys.size(); i++) {
         TopicPartition partition = partitionOf.apply(keys.get(i));
-        if (inMemoryResults.get(i) == null
-            || topic(partition.topic()).isOutdated(partition.partition())) {
+        if (topic(partition.topic()).isOutdated(partition.partition())) {
           inMemoryResults.set(i, trySearchInMemory(keys.get(i), localSnapshot(keys.get(i))));
         }
         if (inMemoryResults.get(i) == null) {
@@ -282,8 +281,12 @@ public final class PartitionLookups {
         for (int i = start; i < end; i++) {
           logs[i - start] = localSnapshot(keys.get(i));
         }
-        search.searchBatchInMemory(
-            keys.subList(start, end), logs, inMemoryResults.subList(start, end));
+        try {
+          search.searchBatchInMemory(
+              keys.subList(start, end), logs, inMemoryResults.subList(start, end));
+        } catch (RuntimeException e) {
+          // The keys without a result are searched one by one, so that only the faulty key fails.
+        }
         for (int i = start; i < end; i++) {
           if (inMemoryResults.get(i) == null) {
             inMemoryResults.set(i, trySearchInMemory(keys.get(i), logs[i - start]));

@@ -31,7 +31,6 @@ public class PreloadMetrics implements PreloadEvents {
     rebuilds = PreloadMetric.REBUILDS.counter(registry);
   }
 
-  /** Registers the gauges. */
   public void registerGauges(Supplier<PreloadStatus> status) {
     gauge(PreloadMetric.SEGMENTS_LOADED, status, PreloadStatus::loadedCount);
     gauge(PreloadMetric.SEGMENTS_UNLOADED, status, PreloadStatus::unloadedCount);

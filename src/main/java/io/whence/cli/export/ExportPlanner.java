@@ -209,17 +209,17 @@ final class ExportPlanner {
     }
   }
 
-  private void fallBackToFullScans(boolean unbounded, ExportPlan plan) {
+  private void fallBackToFullScans(boolean hasNoTimeLimits, ExportPlan plan) {
     // An export without time limits must include records that have no timestamp. Such records match
     // no window, so the export reads the whole log.
     Predicate<WindowAnswer> needsWholeLog =
-        answer -> needsScan(answer) || (unbounded && !answer.hasError());
+        answer -> needsScan(answer) || (hasNoTimeLimits && !answer.hasError());
     Map<String, List<Integer>> unresolved = partitionsMatching(needsWholeLog);
     partitionResults.values().removeIf(needsWholeLog);
     bounds(unresolved, IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED, plan)
         .forEach(
             (partition, bounds) -> {
-              if (!unbounded) {
+              if (!hasNoTimeLimits) {
                 plan.fullScanPartitions.add(partition.getTopic(), partition.getPartition());
               }
               partitionResults.put(partition, fullScanResult(bounds));

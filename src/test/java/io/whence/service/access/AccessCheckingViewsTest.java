@@ -147,7 +147,7 @@ class AccessCheckingViewsTest {
   }
 
   @Test
-  void partiallyFailedOffsetDeletion_isAuditedAndRedactedErrorIncludesDeletedCount() {
+  void partiallyFailedOffsetDeletion_writesAuditEntryAndKeepsDeletedCountInRedactedError() {
     WhenceException active =
         WhenceException.of(ErrorReason.GROUP_ACTIVE, "reads payroll", "group", "g");
     WhenceException partial =

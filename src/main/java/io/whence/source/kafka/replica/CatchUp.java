@@ -33,7 +33,7 @@ public final class CatchUp {
   private final Deadline deadline;
   private final BrokerWait wait;
   private final long startNanos = System.nanoTime();
-  private final Consumer<List<LogEndBatch>> logEnds;
+  private final Consumer<List<LogEndBatch>> highWatermarkLookup;
   private final AdminLogEnds adminLogEnds;
   private final List<PendingTopic> topics = new ArrayList<>();
 
@@ -63,13 +63,16 @@ public final class CatchUp {
   /**
    * Creates an empty check.
    *
-   * @param logEnds starts the high watermark lookups of the given batches
-   * @param leaders looks up high watermarks with the admin client when {@code logEnds} cannot get
-   *     them quickly
+   * @param highWatermarkLookup starts the high watermark lookups of the given batches
+   * @param leaders looks up high watermarks with the admin client when {@code highWatermarkLookup}
+   *     cannot get them quickly
    */
   public CatchUp(
-      Consumer<List<LogEndBatch>> logEnds, Leaders leaders, Duration timeout, BrokerWait wait) {
-    this.logEnds = logEnds;
+      Consumer<List<LogEndBatch>> highWatermarkLookup,
+      Leaders leaders,
+      Duration timeout,
+      BrokerWait wait) {
+    this.highWatermarkLookup = highWatermarkLookup;
     this.deadline = Deadline.in(timeout);
     this.wait = wait;
     this.adminLogEnds = new AdminLogEnds(leaders, deadline, wait.executor());
@@ -149,7 +152,7 @@ public final class CatchUp {
       return Uni.createFrom().item(failures);
     }
     return wait.await(deadline.remaining(), this::listOffsets, responses -> responses)
-        .invoke(() -> topics.forEach(this::compareWithLogEnds))
+        .invoke(() -> topics.forEach(this::compareWithHighWatermarks))
         .chain(this::awaitFetchers)
         .invoke(() -> targetOffsets.forEach(this::confirmOrFail))
         .replaceWith(failures)
@@ -173,11 +176,11 @@ public final class CatchUp {
       batches.add(pending.batch);
       responses.add(pending.batch.done());
     }
-    logEnds.accept(batches);
+    highWatermarkLookup.accept(batches);
     return responses;
   }
 
-  private void compareWithLogEnds(PendingTopic pending) {
+  private void compareWithHighWatermarks(PendingTopic pending) {
     BitSet reached = new BitSet(pending.batch.size());
     for (int entry = 0; entry < pending.batch.size(); entry++) {
       reached.set(entry, hasReached(pending, entry));
@@ -197,8 +200,8 @@ public final class CatchUp {
   }
 
   /**
-   * Returns whether a replica has reached its leader's log end. If it has not, this method records
-   * the replica as failed or lagging.
+   * Returns whether a replica has reached its leader's high watermark. If it has not, this method
+   * records the replica as failed or lagging.
    */
   private boolean hasReached(PendingTopic pending, int entry) {
     LogEndBatch batch = pending.batch;
