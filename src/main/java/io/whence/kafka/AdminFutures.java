@@ -38,7 +38,7 @@ public final class AdminFutures {
     } catch (java.util.concurrent.TimeoutException e) {
       throw new TimeoutException("request timed out", e);
     } catch (InterruptedException e) {
-      // The constructor restores the interrupt flag.
+      // The constructor of InterruptException restores the interrupt flag.
       throw new InterruptException(e);
     }
   }

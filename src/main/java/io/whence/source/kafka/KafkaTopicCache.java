@@ -272,7 +272,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /**
-   * Starts replicating a new, recreated or repartitioned topic without waiting for the next
+   * Starts replicating a new or recreated topic, or added partitions, without waiting for the next
    * listing.
    */
   synchronized void update(
