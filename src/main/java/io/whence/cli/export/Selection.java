@@ -210,7 +210,7 @@ final class Selection {
           "reading all "
               + plan.describeSize(plan.ranges)
               + ", because Kafka cannot search by event time; --max-lateness 1h reads only an hour"
-              + " around the window");
+              + " around the window, but misses records that are later than that");
     }
   }
 
