@@ -17,8 +17,10 @@ import java.util.Arrays;
  * #ensureCapacity}. Not thread-safe.
  */
 public final class MessageBytes {
-  /** The maximum size of a tag and a varint, for field numbers below 16. */
-  public static final int MAX_VARINT_FIELD_BYTES = 1 + 10;
+  private static final int MAX_TAG_BYTES = 5;
+
+  /** The maximum size of a tag and a varint. */
+  public static final int MAX_VARINT_FIELD_BYTES = MAX_TAG_BYTES + 10;
 
   private static final int INITIAL_BYTES = 4096;
   private static final int LENGTH_BYTES = 5;
@@ -75,8 +77,7 @@ public final class MessageBytes {
    * lets a hot loop keep the position in a local variable.
    */
   public static int writeVarintField(byte[] target, int index, int field, long value) {
-    target[index] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
-    return writeVarint(target, index + 1, value);
+    return writeVarint(target, writeTag(target, index, field, WireFormat.WIRETYPE_VARINT), value);
   }
 
   public static int writeVarintFieldUnlessZero(byte[] target, int index, int field, long value) {
@@ -89,7 +90,7 @@ public final class MessageBytes {
    */
   public void insertVarintFieldUnlessZero(int field, long value) {
     if (value != 0) {
-      bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
+      position = writeTag(bytes, position, field, WireFormat.WIRETYPE_VARINT);
       position = writeVarintBytewise(bytes, position, value);
     }
   }
@@ -98,7 +99,7 @@ public final class MessageBytes {
   public void writeString(int field, String text) {
     if (!text.isEmpty()) {
       byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-      ensureCapacity(1 + LENGTH_BYTES + utf8.length);
+      ensureCapacity(MAX_TAG_BYTES + LENGTH_BYTES + utf8.length);
       writeTagAndLength(field, utf8.length);
       System.arraycopy(utf8, 0, bytes, position, utf8.length);
       position += utf8.length;
@@ -107,7 +108,7 @@ public final class MessageBytes {
 
   /** Writes a message field. Grows the buffer if needed. */
   public void writeMessage(int field, MessageLite message) {
-    ensureCapacity(1 + LENGTH_BYTES);
+    ensureCapacity(MAX_TAG_BYTES + LENGTH_BYTES);
     writeTagAndLength(field, message.getSerializedSize());
     writeFields(message);
   }
@@ -135,7 +136,7 @@ public final class MessageBytes {
    * content for {@link #endMessage}. Grows the buffer if needed.
    */
   public int beginMessage(int field, int maxBytes) {
-    ensureCapacity(1 + LENGTH_BYTES + maxBytes);
+    ensureCapacity(MAX_TAG_BYTES + LENGTH_BYTES + maxBytes);
     position = beginShortMessage(bytes, position, field);
     return position;
   }
@@ -154,14 +155,13 @@ public final class MessageBytes {
 
   /** Writes a tag and a length prefix. */
   public void writeTagAndLength(int field, int length) {
-    bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+    position = writeTag(bytes, position, field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
     position = writeVarintBytewise(bytes, position, length);
   }
 
   /** Begins a nested message of less than 128 bytes, and returns the position of its content. */
   public static int beginShortMessage(byte[] target, int index, int field) {
-    target[index] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    return index + 2;
+    return writeTag(target, index, field, WireFormat.WIRETYPE_LENGTH_DELIMITED) + 1;
   }
 
   public static void endShortMessage(byte[] target, int contentStart, int end) {
@@ -173,9 +173,9 @@ public final class MessageBytes {
    * #endLengthDelimited}. Grows the buffer if needed.
    */
   public int beginLengthDelimited(int field) {
-    ensureCapacity(2 + LENGTH_BYTES); // Field numbers of 16 and above need a two-byte tag.
-    int tag = (field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-    position = writeVarintBytewise(bytes, position, tag) + LENGTH_BYTES;
+    ensureCapacity(MAX_TAG_BYTES + LENGTH_BYTES);
+    position =
+        writeTag(bytes, position, field, WireFormat.WIRETYPE_LENGTH_DELIMITED) + LENGTH_BYTES;
     return position;
   }
 
@@ -188,6 +188,16 @@ public final class MessageBytes {
     position = writeVarintBytewise(bytes, contentStart - LENGTH_BYTES, length);
     System.arraycopy(bytes, contentStart, bytes, position, length);
     position += length;
+  }
+
+  /** Writes a tag and returns the next position. Field numbers below 16 take one byte. */
+  private static int writeTag(byte[] target, int index, int field, int wireType) {
+    int tag = (field << TAG_TYPE_BITS) | wireType;
+    if (tag >>> 7 == 0) {
+      target[index] = (byte) tag;
+      return index + 1;
+    }
+    return writeVarintBytewise(target, index, Integer.toUnsignedLong(tag));
   }
 
   /**
