@@ -2,8 +2,8 @@ package io.whence.app;
 
 import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.PeriodicThread;
-import io.whence.commit.lag.LagPollResult;
-import io.whence.commit.lag.LagSurvey;
+import io.whence.lag.LagPollResult;
+import io.whence.lag.LagSurvey;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.FailureText;

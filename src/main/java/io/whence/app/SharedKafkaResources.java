@@ -1,6 +1,6 @@
 package io.whence.app;
 
-import io.whence.commit.lag.LagMonitors;
+import io.whence.lag.LagMonitors;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.KafkaMetrics;

@@ -11,7 +11,7 @@ import io.quarkus.runtime.configuration.MemorySizeConverter;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import io.whence.app.config.WhenceConfig;
-import io.whence.commit.lag.LagMonitors;
+import io.whence.lag.LagMonitors;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.KafkaMetrics;

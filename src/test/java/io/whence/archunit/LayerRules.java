@@ -70,8 +70,8 @@ class LayerRules {
       kafka.protocol.commit: kafka.client
       commit.kafka.cluster: kafka.protocol.commit commit.rules
       commit.kafka: commit.kafka.cluster
-      commit.lag: commit resolve
-      commit.reset: commit.format resolve
+      lag: commit resolve
+      reset: commit.format resolve
       v1:
       v1.peer: v1
       auth: model
@@ -83,12 +83,12 @@ class LayerRules {
       service.routing: service.request
       service.lookup: service.routing
       service.watch: service.lookup
-      service.group: service.routing commit.lag commit.reset
+      service.group: service.routing lag reset
       service.topic: service.request
       service: service.watch service.group service.topic
       grpc: service
       http: grpc time
-      ops: service.call source.kafka commit.lag commit.local
+      ops: service.call source.kafka lag commit.local
       app.config: source.kafka
       app.threads: app.config ops
       app.tls: model

@@ -1,8 +1,8 @@
 package io.whence.service.group;
 
-import io.whence.commit.lag.LagForecast;
-import io.whence.commit.lag.LagHistory;
-import io.whence.commit.lag.LagStatus;
+import io.whence.lag.LagForecast;
+import io.whence.lag.LagHistory;
+import io.whence.lag.LagStatus;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
@@ -23,8 +23,7 @@ final class LagProtos {
   private LagProtos() {}
 
   /** Converts a partition's lag. If the lookup failed, the caller must add the error. */
-  static PartitionLag.Builder partition(
-      TopicPartition partition, io.whence.commit.lag.PartitionLag lag) {
+  static PartitionLag.Builder partition(TopicPartition partition, io.whence.lag.PartitionLag lag) {
     PartitionLag.Builder result =
         PartitionLag.newBuilder()
             .setTopic(partition.topic())
@@ -84,7 +83,7 @@ final class LagProtos {
    * detect an incomplete total, so those partitions are also added to that field, unless the client
    * accepts inexact results ({@code allowBounded}).
    */
-  static LagSum sum(io.whence.commit.lag.LagSum sum, boolean allowBounded) {
+  static LagSum sum(io.whence.lag.LagSum sum, boolean allowBounded) {
     LagSum.Builder result =
         LagSum.newBuilder()
             .setPartitionCount(sum.partitionCount())

@@ -2,8 +2,8 @@ package io.whence.service.group;
 
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
-import io.whence.commit.reset.ResetTarget;
 import io.whence.model.TopicName;
+import io.whence.reset.ResetTarget;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.source.LogSource;

@@ -1,12 +1,12 @@
 package io.whence.service.group;
 
 import io.whence.auth.Permission;
-import io.whence.commit.reset.ResetPlan;
-import io.whence.commit.reset.ResetRequest;
-import io.whence.commit.reset.ResetTarget;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.reset.ResetPlan;
+import io.whence.reset.ResetRequest;
+import io.whence.reset.ResetTarget;
 import io.whence.service.access.CallAccess;
 import java.util.List;
 import java.util.Set;

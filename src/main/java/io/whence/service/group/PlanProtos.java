@@ -1,14 +1,14 @@
 package io.whence.service.group;
 
-import io.whence.commit.reset.AppliedReset;
-import io.whence.commit.reset.PlanOutcome;
-import io.whence.commit.reset.PlannedOffset;
-import io.whence.commit.reset.PlannedReset;
-import io.whence.commit.reset.ResetEffect;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
+import io.whence.reset.AppliedReset;
+import io.whence.reset.PlanOutcome;
+import io.whence.reset.PlannedOffset;
+import io.whence.reset.PlannedReset;
+import io.whence.reset.ResetEffect;
 import io.whence.service.call.CallErrors;
 import io.whence.service.request.Protos;
 

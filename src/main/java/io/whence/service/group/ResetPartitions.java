@@ -1,10 +1,10 @@
 package io.whence.service.group;
 
 import io.whence.commit.Group;
-import io.whence.commit.reset.ResetTarget;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.reset.ResetTarget;
 import io.whence.service.call.CallLimits;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;

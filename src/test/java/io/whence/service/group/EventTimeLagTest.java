@@ -3,10 +3,10 @@ package io.whence.service.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
-import io.whence.commit.lag.LagMonitors;
 import io.whence.decode.EventTimeSetting;
 import io.whence.decode.EventTimeSpec;
 import io.whence.grpc.GrpcCalls;
+import io.whence.lag.LagMonitors;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallLimits;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.Context;
 import io.whence.commit.Commits;
-import io.whence.commit.lag.LagMonitors;
 import io.whence.grpc.GrpcCalls;
+import io.whence.lag.LagMonitors;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;

@@ -1,0 +1,57 @@
+package io.whence.lag;
+
+import java.util.OptionalLong;
+
+/**
+ * Estimates whether a group will catch up, and whether retention will delete its unread records
+ * first. Immutable.
+ *
+ * @param windowMs the interval over which the trend was measured
+ * @param catchUpMs the estimated time until the group catches up; 0 if it is already keeping up
+ *     with the producers; empty if the time is unknown or the group will never catch up
+ * @param retentionMarginMs the time until retention can delete the next unread record
+ */
+public record LagForecast(
+    LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, OptionalLong retentionMarginMs) {
+  public static final LagForecast UNKNOWN =
+      new LagForecast(
+          LagTrend.UNKNOWN, OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty());
+
+  LagForecast withRetentionMarginMs(OptionalLong marginMs) {
+    return new LagForecast(trend, windowMs, catchUpMs, marginMs);
+  }
+
+  /**
+   * Combines the forecasts of two partitions. The result has the worse trend, the longer catch-up
+   * time and the smaller retention margin.
+   */
+  public LagForecast worst(LagForecast other) {
+    LagForecast worse = other.severity() > severity() ? other : this;
+    return new LagForecast(
+        worse.trend,
+        worse.windowMs,
+        catchUpMs.isPresent() && other.catchUpMs.isPresent()
+            ? OptionalLong.of(Math.max(catchUpMs.getAsLong(), other.catchUpMs.getAsLong()))
+            : OptionalLong.empty(),
+        min(retentionMarginMs, other.retentionMarginMs));
+  }
+
+  /**
+   * Returns a higher number for a worse trend. {@code STALLED} and {@code FALLING_BEHIND} rank
+   * above {@code UNKNOWN}, so that a partition with an unknown trend cannot hide a problem in
+   * another partition.
+   */
+  private int severity() {
+    return switch (trend) {
+      case STALLED -> 6;
+      case FALLING_BEHIND -> 5;
+      case UNKNOWN -> catchUpMs.isPresent() ? 0 : 4;
+      case STEADY -> catchUpMs.isPresent() ? 1 : 3;
+      case CATCHING_UP -> 2;
+    };
+  }
+
+  static OptionalLong min(OptionalLong a, OptionalLong b) {
+    return a.isEmpty() || (b.isPresent() && b.getAsLong() < a.getAsLong()) ? b : a;
+  }
+}

@@ -1,0 +1,19 @@
+package io.whence.lag;
+
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Holds the {@link LagMonitor} of each source. Thread-safe. */
+public final class LagMonitors {
+  private final InstantSource clock;
+  private final Map<String, LagMonitor> bySource = new ConcurrentHashMap<>();
+
+  public LagMonitors(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  public LagMonitor of(String source) {
+    return bySource.computeIfAbsent(source, name -> new LagMonitor(clock));
+  }
+}

@@ -1,0 +1,175 @@
+package io.whence.lag;
+
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The total lag of several partitions. Sums saturate at {@link Long#MAX_VALUE}, so they are never
+ * negative. Not thread-safe.
+ */
+public final class LagSum {
+  private int partitionCount;
+  private long offsetLag;
+  private long recordLag;
+  private long maxTimeLagMs = -1;
+  private long maxSpanMs = -1;
+  private int withoutOffsetCount;
+  private int staleOffsetCount;
+  private int belowStartCount;
+  private int aheadOfEndCount;
+  private int failedCount;
+  private int withoutRecordLagCount;
+  private int knownLagCount;
+  private int unreadableCount;
+  private boolean timeLagUnknown;
+  private int assignedWithoutOffsetCount;
+  private long uncommittedBacklog;
+  private @Nullable LagForecast forecast;
+
+  /**
+   * Adds a partition's lag and its forecast of whether the group will catch up. {@code assigned} is
+   * true if the partition is assigned to a member of the group.
+   */
+  public void add(PartitionLag lag, LagForecast partitionForecast, boolean assigned) {
+    add(lag);
+    if (lag.status().isKnown() || lag.status() == LagStatus.FAILED) {
+      forecast = forecast == null ? partitionForecast : forecast.worst(partitionForecast);
+    }
+    if (assigned && lag.status() == LagStatus.NO_OFFSET) {
+      assignedWithoutOffsetCount++;
+      uncommittedBacklog = saturatedAdd(uncommittedBacklog, lag.backlogOffsets().orElse(0));
+    }
+  }
+
+  void add(PartitionLag lag) {
+    knownLagCount += lag.status().isKnown() ? 1 : 0;
+    unreadableCount += lag.fetchError() == null ? 0 : 1;
+    timeLagUnknown |= lag.fetchError() != null || lag.isTimeLagUnknown();
+    partitionCount++;
+    countStatus(lag);
+    withoutRecordLagCount += lag.status().isKnown() && lag.recordLag().isEmpty() ? 1 : 0;
+    offsetLag = saturatedAdd(offsetLag, lag.offsetLag().orElse(0));
+    recordLag = saturatedAdd(recordLag, lag.recordLag().orElse(0));
+    maxTimeLagMs = Math.max(maxTimeLagMs, lag.timeLagMs().orElse(-1));
+    maxSpanMs = Math.max(maxSpanMs, lag.spanMs().orElse(-1));
+  }
+
+  private void countStatus(PartitionLag lag) {
+    switch (lag.status()) {
+      case CAUGHT_UP, BEHIND -> {}
+      case BELOW_START -> belowStartCount++;
+      case AHEAD_OF_END -> aheadOfEndCount++;
+      case NO_OFFSET -> withoutOffsetCount++;
+      case STALE_TOPIC -> staleOffsetCount++;
+      case UNKNOWN_TOPIC, UNKNOWN_PARTITION -> countNonexistentPartition(lag);
+      case FAILED -> failedCount++;
+    }
+  }
+
+  /**
+   * Counts a partition that does not exist. If the group has a committed offset for the partition,
+   * the topic must have been deleted, so the offset is counted as stale.
+   */
+  private void countNonexistentPartition(PartitionLag lag) {
+    if (lag.committedOffset().isPresent()) {
+      staleOffsetCount++;
+    } else {
+      withoutOffsetCount++;
+    }
+  }
+
+  public int partitionCount() {
+    return partitionCount;
+  }
+
+  public long offsetLag() {
+    return offsetLag;
+  }
+
+  public long recordLag() {
+    return recordLag;
+  }
+
+  /**
+   * Returns the largest time lag (the age of a partition's next unread record). Returns empty if no
+   * partition has a time lag, or if the next unread record of any partition is unreadable or has no
+   * timestamp.
+   */
+  public OptionalLong maxTimeLagMs() {
+    return maxTimeLagMs < 0 || timeLagUnknown
+        ? OptionalLong.empty()
+        : OptionalLong.of(maxTimeLagMs);
+  }
+
+  /**
+   * Returns the largest time span covered by a partition's unread records. Returns empty if no span
+   * is known, or if the time lag of any partition is unknown.
+   */
+  public OptionalLong maxSpanMs() {
+    return maxSpanMs < 0 || timeLagUnknown ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
+  }
+
+  public int partitionsWithoutOffset() {
+    return withoutOffsetCount;
+  }
+
+  /** Returns the number of partitions whose offset belongs to a deleted or recreated topic. */
+  public int partitionsStale() {
+    return staleOffsetCount;
+  }
+
+  public int partitionsBelowStart() {
+    return belowStartCount;
+  }
+
+  public int partitionsAheadOfEnd() {
+    return aheadOfEndCount;
+  }
+
+  public int partitionsFailed() {
+    return failedCount;
+  }
+
+  /**
+   * Returns how many partitions are excluded from {@link #recordLag} because counting their records
+   * would exceed the limit on data fetched from the brokers.
+   */
+  public int partitionsWithoutRecordLag() {
+    return withoutRecordLagCount;
+  }
+
+  int partitionsWithKnownLag() {
+    return knownLagCount;
+  }
+
+  /** Returns the number of partitions whose next unread record could not be fetched. */
+  public int partitionsUnreadable() {
+    return unreadableCount;
+  }
+
+  /** Returns the number of assigned partitions without a committed offset. */
+  public int partitionsUncommitted() {
+    return assignedWithoutOffsetCount;
+  }
+
+  /** Returns the total backlog, in offsets, of the assigned partitions without a commit. */
+  public long uncommittedBacklog() {
+    return uncommittedBacklog;
+  }
+
+  /**
+   * Returns the worst forecast of any partition. An assigned partition that has records but no
+   * committed offset counts as having an unknown forecast.
+   */
+  public LagForecast forecast() {
+    if (forecast == null) {
+      return LagForecast.UNKNOWN;
+    }
+    return uncommittedBacklog > 0 ? forecast.worst(LagForecast.UNKNOWN) : forecast;
+  }
+
+  private static long saturatedAdd(long sum, long addend) {
+    long total = sum + addend;
+    return total < 0 ? Long.MAX_VALUE : total;
+  }
+}
