@@ -1,6 +1,6 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.PartSummary;
+import io.whence.timeline.Staircases.PartSummary;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A part's <em>staircases</em> are two sorted lists of records: those whose timestamp is larger
  * than all earlier ones, and those whose timestamp is smaller than all later ones. A timestamp
- * lookup can only return one of these records; see {@link Timeline}. Implementations are immutable.
+ * lookup can only return one of these records; see {@link Staircases}. Implementations are
+ * immutable.
  */
-sealed interface Part permits Timeline, RecordFrames {
+sealed interface Part permits Staircases, RecordFrames {
   PartSummary summary();
 
   RecordAttributes attributes();
@@ -32,10 +33,10 @@ sealed interface Part permits Timeline, RecordFrames {
   boolean isComplete();
 
   /** Returns the staircases, or null if this part does not keep them in memory. */
-  @Nullable Timeline staircases();
+  @Nullable Staircases staircases();
 
   /** Returns the staircases, and computes them if necessary. */
-  Timeline toStaircases();
+  Staircases toStaircases();
 
   /**
    * Returns the number of stored rows. The cost of merging this part with another is proportional

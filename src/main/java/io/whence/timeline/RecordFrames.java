@@ -1,6 +1,6 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.PartSummary;
+import io.whence.timeline.Staircases.PartSummary;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * frame. Immutable.
  *
  * <p>The <em>staircases</em> are the running maxima and minima of the timestamps; see {@link
- * Timeline}. If the timestamps are far out of order, scanning a frame is slow, but the staircases
+ * Staircases}. If the timestamps are far out of order, scanning a frame is slow, but the staircases
  * are small. In that case the staircases are stored as well, and timestamp lookups use them instead
  * of the frames. Counting would also have to decode many frames, so it uses {@link
  * SortedTimestamps}.
  *
  * <pre>
  * File layout:
- *   {@link Timeline.PartSummary} with type tag 2, then {@link RecordAttributes}
+ *   {@link Staircases.PartSummary} with type tag 2, then {@link RecordAttributes}
  *   int32  memory size of the staircases
  *   int32  word count, then for each frame its summary and its words
  *   int8   flags: 1 if the staircases follow, plus 2 if the sorted timestamps follow after them
@@ -54,7 +54,7 @@ final class RecordFrames implements Part {
 
   private final PartSummary summary;
   private final RecordAttributes attributes;
-  private final @Nullable Timeline staircases;
+  private final @Nullable Staircases staircases;
   private final @Nullable SortedTimestamps sorted;
 
   /**
@@ -99,7 +99,7 @@ final class RecordFrames implements Part {
   }
 
   private RecordFrames(
-      RecordFrames frames, @Nullable Timeline staircases, @Nullable SortedTimestamps sorted) {
+      RecordFrames frames, @Nullable Staircases staircases, @Nullable SortedTimestamps sorted) {
     this.summary = frames.summary;
     this.attributes = frames.attributes;
     this.staircases = staircases;
@@ -526,12 +526,12 @@ final class RecordFrames implements Part {
   }
 
   @Override
-  public @Nullable Timeline staircases() {
+  public @Nullable Staircases staircases() {
     return staircases;
   }
 
   @Override
-  public Timeline toStaircases() {
+  public Staircases toStaircases() {
     return staircases == null ? StaircaseExtractor.extract(this) : staircases;
   }
 
@@ -641,7 +641,7 @@ final class RecordFrames implements Part {
     int flags = in.get();
     return new RecordFrames(
         frames,
-        (flags & HAS_STAIRCASES) == 0 ? null : Timeline.readFrom(in),
+        (flags & HAS_STAIRCASES) == 0 ? null : Staircases.readFrom(in),
         (flags & HAS_SORTED_TIMESTAMPS) == 0 ? null : SortedTimestamps.readFrom(in, frames));
   }
 }

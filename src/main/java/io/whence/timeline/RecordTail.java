@@ -1,6 +1,6 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.PartSummary;
+import io.whence.timeline.Staircases.PartSummary;
 import java.util.Arrays;
 
 /**
@@ -169,7 +169,7 @@ record RecordTail(
 
   Part pack() {
     if (count == 0) {
-      return Timeline.EMPTY;
+      return Staircases.EMPTY;
     }
     PartSummary summary = new PartSummary(offsets[0], timestampMs[0], offsets[count - 1], ordered);
     if (ordered) {

@@ -1,6 +1,6 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.Columns;
+import io.whence.timeline.Staircases.Columns;
 
 /**
  * Builds a time index for records whose timestamps never decrease. The index has one row per run,
@@ -33,7 +33,7 @@ final class RunsWriter {
   }
 
   /** Adds all records of an existing index part, whose timestamps must be in order. */
-  void add(Timeline part) {
+  void add(Staircases part) {
     for (int row = 0; row < part.ascendingCount(); row++) {
       add(part.ascendingMs(row), part.ascendingOffset(row), part.descendingOffset(row));
     }
@@ -45,11 +45,11 @@ final class RunsWriter {
     }
   }
 
-  Timeline toTimeline(Timeline.PartSummary summary, RecordAttributes attributes) {
+  Staircases toTimeline(Staircases.PartSummary summary, RecordAttributes attributes) {
     if (runTimestampMs >= 0) {
       runTable.add(runTimestampMs, firstOffset, 0);
     }
-    return new Timeline(
+    return new Staircases(
         summary, runTable.build(), null, holesKnown ? holes.build() : null, attributes);
   }
 }

@@ -1,7 +1,7 @@
 package io.whence.timeline;
 
 import io.whence.model.TimestampType;
-import io.whence.timeline.Timeline.PartSummary;
+import io.whence.timeline.Staircases.PartSummary;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the bit-packed index of a range of consecutive records, and the tail holds the newest records in
  * plain arrays. The timeline of a closed segment has a single part.
  *
- * <p>A part is searched in one of two forms. Its <em>staircases</em> (see {@link Timeline}) list
+ * <p>A part is searched in one of two forms. Its <em>staircases</em> (see {@link Staircases}) list
  * only the records that a timestamp lookup can return: the ascending staircase holds the running
  * timestamp maxima, and the descending staircase holds the running minima. Its {@link RecordFrames
  * frames} are small bit-packed blocks that list every record. Instances are immutable.
@@ -83,7 +83,7 @@ public final class SegmentTimeline {
     for (int i = 0; i < this.parts.length; i++) {
       minMs[i] = this.parts[i].minMs();
       maxMs[i] = this.parts[i].maxMs();
-      Timeline staircases = this.parts[i].staircases();
+      Staircases staircases = this.parts[i].staircases();
       ascending[i] = staircases == null ? null : staircases.ascending();
       frames += this.parts[i] instanceof RecordFrames recordFrames ? recordFrames.frameCount() : 0;
     }
@@ -330,7 +330,7 @@ public final class SegmentTimeline {
     return (RecordFrames) parts[part];
   }
 
-  private Timeline staircases(int part) {
+  private Staircases staircases(int part) {
     return Objects.requireNonNull(parts[part].staircases());
   }
 
@@ -344,7 +344,7 @@ public final class SegmentTimeline {
     boolean hasNextRun = ordered && row + 1 < staircase.rowCount();
     hit.set(
         hasNextRun
-            ? Timeline.lastOffsetOfRun(staircase, row)
+            ? Staircases.lastOffsetOfRun(staircase, row)
             : staircases(part).descendingOffset(row),
         staircase.value(row, PackedTable.TIMESTAMP));
     return setAttributes(part, hit);
@@ -405,7 +405,7 @@ public final class SegmentTimeline {
   }
 
   private void lastInPart(int i, long timestampMs, TimelineHit hit, TimelineHit next) {
-    Timeline part = parts[i].staircases();
+    Staircases part = parts[i].staircases();
     if (part == null) {
       parts[i].lastIn(0, timestampMs, hit);
       if (hit.offset() < parts[i].summary().lastOffset()) {
@@ -543,7 +543,7 @@ public final class SegmentTimeline {
   }
 
   private static @Nullable Holes holesOf(Part part) {
-    return part instanceof Timeline runs ? runs.holes() : null;
+    return part instanceof Staircases runs ? runs.holes() : null;
   }
 
   /** Returns how many bytes {@link #writeTo} writes. */
@@ -590,7 +590,7 @@ public final class SegmentTimeline {
     Part[] parts = new Part[count];
     for (int i = 0; i < count; i++) {
       boolean hasFrames = in.get(in.position() + PartSummary.BYTES - 1) == RecordFrames.KIND;
-      parts[i] = hasFrames ? RecordFrames.readFrom(in) : Timeline.readFrom(in);
+      parts[i] = hasFrames ? RecordFrames.readFrom(in) : Staircases.readFrom(in);
     }
     while (in.hasRemaining()) {
       int i = in.getInt();

@@ -1,6 +1,6 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.PartSummary;
+import io.whence.timeline.Staircases.PartSummary;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * then have to decode many overlapping frames (bit-packed blocks of records). Immutable.
  *
  * <p>The frames are sorted in groups, which limits the memory that sorting needs. Each group is
- * stored as an ordered {@link Timeline} whose offsets are the records' positions in sorted order.
+ * stored as ordered {@link Staircases} whose offsets are the records' positions in sorted order.
  * The file layout is the sequence of those timelines.
  */
 final class SortedTimestamps {
@@ -31,9 +31,9 @@ final class SortedTimestamps {
 
   private static final long MAX_JITTER_MS = 10_000;
 
-  private final Timeline[] groups;
+  private final Staircases[] groups;
 
-  private SortedTimestamps(Timeline[] groups) {
+  private SortedTimestamps(Staircases[] groups) {
     this.groups = groups;
   }
 
@@ -42,7 +42,7 @@ final class SortedTimestamps {
     if (!isFarOutOfOrder(frames) || frames.maxMs() - frames.minMs() > MAX_RANGE_MS) {
       return null;
     }
-    Timeline[] groups = new Timeline[groupCount(frames)];
+    Staircases[] groups = new Staircases[groupCount(frames)];
     Arrays.setAll(groups, group -> sort(frames, group));
     return new SortedTimestamps(groups);
   }
@@ -64,7 +64,7 @@ final class SortedTimestamps {
     return (frames.frameCount() - 1) / FRAMES_PER_GROUP + 1;
   }
 
-  private static Timeline sort(RecordFrames frames, int group) {
+  private static Staircases sort(RecordFrames frames, int group) {
     long[] words = frames.words();
     long baseMs = frames.minMs();
     int firstFrame = group * FRAMES_PER_GROUP;
@@ -83,7 +83,7 @@ final class SortedTimestamps {
       }
     }
     if (rows == 0) {
-      return Timeline.EMPTY;
+      return Staircases.EMPTY;
     }
     Arrays.sort(keys, 0, rows);
     RunsWriter runs = new RunsWriter();
@@ -103,29 +103,29 @@ final class SortedTimestamps {
    * @param recordCount the number of records in the group, including those without a timestamp
    */
   void tally(int group, long recordCount, RecordTally tally) {
-    Timeline sorted = groups[group];
+    Staircases sorted = groups[group];
     sorted.tally(0, Long.MAX_VALUE, tally);
     tally.add(-1, recordCount - sorted.recordCount());
   }
 
   int sizeInBytes() {
-    return Arrays.stream(groups).mapToInt(Timeline::sizeInBytes).sum();
+    return Arrays.stream(groups).mapToInt(Staircases::sizeInBytes).sum();
   }
 
   int writtenBytes() {
-    return Arrays.stream(groups).mapToInt(Timeline::writtenBytes).sum();
+    return Arrays.stream(groups).mapToInt(Staircases::writtenBytes).sum();
   }
 
   void writeTo(ByteBuffer out) {
-    for (Timeline group : groups) {
+    for (Staircases group : groups) {
       group.writeTo(out);
     }
   }
 
   /** Reads the output of {@link #writeTo} for the given frames. */
   static SortedTimestamps readFrom(ByteBuffer in, RecordFrames frames) {
-    Timeline[] groups = new Timeline[groupCount(frames)];
-    Arrays.setAll(groups, group -> Timeline.readFrom(in).withHoles(Holes.NONE));
+    Staircases[] groups = new Staircases[groupCount(frames)];
+    Arrays.setAll(groups, group -> Staircases.readFrom(in).withHoles(Holes.NONE));
     return new SortedTimestamps(groups);
   }
 }

@@ -1,33 +1,33 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.Columns;
+import io.whence.timeline.Staircases.Columns;
 import java.util.BitSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts an index of all records, which is stored in bit-packed blocks called frames, into the
- * two <em>staircases</em> of a {@link Timeline}. The ascending staircase lists the records whose
+ * two <em>staircases</em> of {@link Staircases}. The ascending staircase lists the records whose
  * timestamp is larger than all earlier timestamps. The descending staircase lists the records whose
  * timestamp is smaller than all later timestamps. Stateless.
  */
 final class StaircaseExtractor {
   private StaircaseExtractor() {}
 
-  static Timeline extract(RecordFrames frames) {
+  static Staircases extract(RecordFrames frames) {
     return Objects.requireNonNull(extract(frames, Integer.MAX_VALUE));
   }
 
   /**
    * Extracts the staircases, or returns null if together they have more than {@code maxRows} rows.
    */
-  static @Nullable Timeline extract(RecordFrames frames, int maxRows) {
+  static @Nullable Staircases extract(RecordFrames frames, int maxRows) {
     BitSet minima = runningMinima(frames, maxRows);
     PackedTable ascending =
         minima == null ? null : ascending(frames, maxRows - minima.cardinality());
     return (minima == null || ascending == null)
         ? null
-        : new Timeline(
+        : new Staircases(
             frames.summary(), ascending, descending(frames, minima), null, frames.attributes());
   }
 

@@ -97,7 +97,7 @@ public final class TimelineBatch {
     return readResults(count, timestampMs, false);
   }
 
-  /** Performs {@link PackedTable#firstAtOrAfter} on every staircase (see {@link Timeline}). */
+  /** Performs {@link PackedTable#firstAtOrAfter} on every staircase (see {@link Staircases}). */
   private void search(int count, long timestampMs) {
     for (int i = 0; i < count; i++) {
       PackedTable staircase = staircases[i];

@@ -1,7 +1,7 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.Columns;
-import io.whence.timeline.Timeline.PartSummary;
+import io.whence.timeline.Staircases.Columns;
+import io.whence.timeline.Staircases.PartSummary;
 import java.util.List;
 
 /**
@@ -9,7 +9,7 @@ import java.util.List;
  * indexes a range of records. Not thread-safe.
  */
 final class TimelineMerger {
-  private final List<Timeline> parts;
+  private final List<Staircases> parts;
 
   private TimelineMerger(List<Part> parts) {
     this.parts = parts.stream().map(Part::toStaircases).toList();
@@ -22,7 +22,7 @@ final class TimelineMerger {
   static Part merge(List<Part> inputParts) {
     List<Part> parts = inputParts.stream().filter(part -> !part.isEmpty()).toList();
     if (parts.size() < 2) {
-      return parts.isEmpty() ? Timeline.EMPTY : parts.get(0);
+      return parts.isEmpty() ? Staircases.EMPTY : parts.get(0);
     }
     RecordAttributes attributes =
         parts.stream().map(Part::attributes).reduce(RecordAttributes.NONE, RecordAttributes::plus);
@@ -41,7 +41,7 @@ final class TimelineMerger {
       return frames.toFrames(summary, attributes);
     }
     TimelineMerger merger = new TimelineMerger(parts);
-    return new Timeline(summary, merger.ascending(), merger.descending(), null, attributes);
+    return new Staircases(summary, merger.ascending(), merger.descending(), null, attributes);
   }
 
   private static boolean isOrdered(List<Part> parts) {
@@ -62,7 +62,7 @@ final class TimelineMerger {
   private PackedTable ascending() {
     PackedTableWriter writer = new PackedTableWriter(Columns.ASCENDING);
     long maxMs = -1;
-    for (Timeline part : parts) {
+    for (Staircases part : parts) {
       int from = maxMs == Long.MAX_VALUE ? part.ascendingCount() : part.firstAtOrAfter(maxMs + 1);
       for (int row = from; row < part.ascendingCount(); row++) {
         writer.add(part.ascendingMs(row), part.ascendingOffset(row));
@@ -81,7 +81,7 @@ final class TimelineMerger {
     long minMs = Long.MAX_VALUE;
     boolean laterPartHasTimestamp = false;
     for (int i = parts.size() - 1; i >= 0; i--) {
-      Timeline part = parts.get(i);
+      Staircases part = parts.get(i);
       retainedRowCounts[i] =
           laterPartHasTimestamp ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
       minMs = Math.min(minMs, part.minMs());
@@ -97,7 +97,7 @@ final class TimelineMerger {
   }
 
   private void addDescending(PackedTableWriter writer, int partIndex, int row) {
-    Timeline part = parts.get(partIndex);
+    Staircases part = parts.get(partIndex);
     long ms = part.descendingMs(row);
     long offset = part.descendingOffset(row);
     if (part.hasNext(row)) {

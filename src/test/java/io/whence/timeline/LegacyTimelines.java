@@ -11,7 +11,7 @@ public final class LegacyTimelines {
    * first release.
    */
   public static SegmentTimeline staircasesOnly(SegmentTimeline timeline) {
-    Timeline part = timeline.packedIntoOnePart().parts().get(0).toStaircases();
+    Staircases part = timeline.packedIntoOnePart().parts().get(0).toStaircases();
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + part.writtenBytes());
     part.writeTo(bytes.putInt(1));
     return SegmentTimeline.readFrom(bytes.flip());

@@ -72,7 +72,7 @@ class PackedTableTest {
   }
 
   private void check(long[] times) {
-    PackedTableWriter writer = new PackedTableWriter(Timeline.Columns.ASCENDING);
+    PackedTableWriter writer = new PackedTableWriter(Staircases.Columns.ASCENDING);
     for (int row = 0; row < times.length; row++) {
       writer.add(times[row], offset(row));
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes a range of consecutive data records by storing only the records that a timestamp lookup
- * can return. A timeline is one {@link Part} of a segment's time index. Immutable.
+ * can return. It is one {@link Part} of a segment's time index. Immutable.
  *
  * <p>The first record at or after any time has a larger timestamp than all records before it. These
  * running maxima form a sorted sequence, called the <em>ascending staircase</em>. Likewise, the
@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The records are <em>ordered</em> if no timestamp decreases or is missing. In that case one
  * staircase suffices, and each of its rows describes a <em>run</em>: a sequence of records with
  * equal timestamps. Together with the {@link Holes} (the unused offsets inside runs), the runs
- * describe every record, so the timeline can also count records and look up offsets.
+ * describe every record, so this class can also count records and look up offsets.
  */
-final class Timeline implements Part, OrderedRecords {
-  /** An empty timeline. */
-  static final Timeline EMPTY =
-      new Timeline(
+final class Staircases implements Part, OrderedRecords {
+  /** The staircases of no records. */
+  static final Staircases EMPTY =
+      new Staircases(
           new PartSummary(0, 0, -1, true),
           new PackedTableWriter(Columns.RUNS).build(),
           null,
@@ -94,8 +94,8 @@ final class Timeline implements Part, OrderedRecords {
     }
   }
 
-  /** Creates a timeline. {@code descending} must be null if and only if the records are ordered. */
-  Timeline(
+  /** {@code descending} must be null if and only if the records are ordered. */
+  Staircases(
       PartSummary summary,
       PackedTable ascending,
       @Nullable PackedTable descending,
@@ -117,8 +117,8 @@ final class Timeline implements Part, OrderedRecords {
     return holes;
   }
 
-  Timeline withHoles(Holes knownHoles) {
-    return new Timeline(summary, ascending, descending, knownHoles, attributes);
+  Staircases withHoles(Holes knownHoles) {
+    return new Staircases(summary, ascending, descending, knownHoles, attributes);
   }
 
   @Override
@@ -127,12 +127,12 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   @Override
-  public Timeline staircases() {
+  public Staircases staircases() {
     return this;
   }
 
   @Override
-  public Timeline toStaircases() {
+  public Staircases toStaircases() {
     return this;
   }
 
@@ -235,14 +235,14 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   @Override
-  public Timeline from(long offset) {
+  public Staircases from(long offset) {
     int row = firstAscendingFrom(offset);
     if (row == ascendingCount()) {
       return EMPTY;
     }
     PartSummary trimmedSummary =
         new PartSummary(offset, ascendingMs(row), summary.lastOffset(), summary.ordered());
-    return new Timeline(
+    return new Staircases(
         trimmedSummary,
         ascending.from(row),
         descendingFrom(offset),
@@ -364,9 +364,7 @@ final class Timeline implements Part, OrderedRecords {
     return row == ascending.rowCount() - 1 ? summary.lastOffset() : lastOffsetOfRun(ascending, row);
   }
 
-  /**
-   * Returns the last offset of a run in an ordered timeline. Must not be called for the last run.
-   */
+  /** Returns the last offset of a run of ordered records. Must not be called for the last run. */
   static long lastOffsetOfRun(PackedTable runs, int row) {
     return runs.value(row + 1, PackedTable.OFFSET) - 1 - runs.value(row, Columns.GAP);
   }
@@ -431,10 +429,10 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   /** Reads the output of {@link #writeTo}. */
-  static Timeline readFrom(ByteBuffer in) {
+  static Staircases readFrom(ByteBuffer in) {
     PartSummary summary = PartSummary.readFrom(in);
     PackedTable ascending = PackedTable.readFrom(in);
     PackedTable descending = summary.ordered() ? null : PackedTable.readFrom(in);
-    return new Timeline(summary, ascending, descending, null, RecordAttributes.readFrom(in));
+    return new Staircases(summary, ascending, descending, null, RecordAttributes.readFrom(in));
   }
 }
