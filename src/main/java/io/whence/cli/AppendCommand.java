@@ -12,8 +12,8 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.Tally;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
@@ -171,8 +171,7 @@ final class AppendCommand implements Callable<Integer> {
         appended += result.getRange().getEndOffset() - result.getRange().getStartOffset();
       }
     }
-    output.info(
-        "appended " + TopicSummaryText.count(appended, "record") + describeOffsets(results));
+    output.info("appended " + Plurals.count(appended, "record") + describeOffsets(results));
     failures.printFailures(output);
   }
 

@@ -1,8 +1,8 @@
 package io.whence.cli;
 
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.ScanSize;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.BoundedResult;
 import io.whence.v1.OffsetRange;
 import io.whence.v1.TimestampAnswer;
@@ -66,7 +66,7 @@ final class BoundedResults {
     output.note(
         "bounded result: the scan stopped "
             + (atMaxLateness && unsearched > 0 ? "at --max-lateness in " : "early in ")
-            + TopicSummaryText.count(results.size(), "partition")
+            + Plurals.count(results.size(), "partition")
             + (unsearched == 0
                 ? ". The offsets are exact."
                 : ", leaving "

@@ -10,11 +10,11 @@ import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.DescribeTopicResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,10 +68,7 @@ record EventTimeReport(String spec, List<EventTimeSample> samples) {
     output.line("");
     output.line("record timestamp minus event time " + DisplayText.printable(spec), TextStyle.BOLD);
     output.line(
-        "a sample of "
-            + total
-            + " records in "
-            + TopicSummaryText.count(samples.size(), "partition"));
+        "a sample of " + total + " records in " + Plurals.count(samples.size(), "partition"));
     if (total > 0) {
       output.table(partitionTable());
     }

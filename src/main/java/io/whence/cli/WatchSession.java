@@ -5,10 +5,10 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.Outcome;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
@@ -204,7 +204,7 @@ final class WatchSession {
       output.warn(
           "did not watch %s added to %s in the meantime; run the command again"
               .formatted(
-                  TopicSummaryText.count(unwatchedCount, "partition"),
+                  Plurals.count(unwatchedCount, "partition"),
                   request.getQueriesList().stream()
                       .filter(query -> query.getPartitionsCount() == 0)
                       .map(WatchQuery::getTopic)

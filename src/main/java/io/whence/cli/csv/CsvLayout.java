@@ -4,7 +4,7 @@ import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -133,7 +133,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     return line.invalid(
         Math.min(count, 5) - 1,
         "the line has "
-            + TopicSummaryText.count(count, "column")
+            + Plurals.count(count, "column")
             + "; expected [group,]topic,partition,offset or a header with these names");
   }
 
@@ -186,7 +186,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
       throw line.invalid(
           Math.min(cells.size(), fields.size()),
           "the line has "
-              + TopicSummaryText.count(cells.size(), "column")
+              + Plurals.count(cells.size(), "column")
               + ", but there are "
               + fields.size()
               + " in the preceding lines");

@@ -4,9 +4,9 @@ import io.whence.cli.WindowTable;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.LocalTime;
 import io.whence.v1.MaxTimestampPosition;
 import io.whence.v1.Outcome;
@@ -145,7 +145,7 @@ record DemoQueries(Client client, OutputOptions output) {
             .distinct()
             .toList();
     return "nothing found in "
-        + TopicSummaryText.count(partitionResults(response).size(), "partition")
+        + Plurals.count(partitionResults(response).size(), "partition")
         + " ("
         + String.join(", ", outcomeLabels)
         + ")";

@@ -1,7 +1,7 @@
 package io.whence.cli.export;
 
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.Plurals;
 import io.whence.v1.ReadRecord;
 
 /** Counts printed records that could not be decoded. Not thread-safe. */
@@ -40,7 +40,7 @@ final class DecodeFailures {
     if (count > 0) {
       output.warn(
           "could not decode "
-              + TopicSummaryText.count(count, "record")
+              + Plurals.count(count, "record")
               + " and printed the bytes instead; the first is "
               + firstFailure);
     }

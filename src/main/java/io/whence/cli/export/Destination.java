@@ -9,7 +9,7 @@ import io.whence.cli.options.Client;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.serverless.LocalChannel;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResult;
@@ -143,7 +143,7 @@ final class Destination implements AutoCloseable {
           "%s has %s and %s has %s; add --partition-by key to place records by their keys"
               .formatted(
                   originalTopic.getTopic(),
-                  TopicSummaryText.count(originalTopic.getPartitionCount(), "partition"),
+                  Plurals.count(originalTopic.getPartitionCount(), "partition"),
                   topic.getTopic(),
                   topic.getPartitionCount()));
     }

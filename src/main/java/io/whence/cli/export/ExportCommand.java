@@ -8,8 +8,8 @@ import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.IsolationLevel;
@@ -99,7 +99,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   private static String summary(long records, ExportPlan plan, IsolationLevel isolation) {
     return "exported "
-        + TopicSummaryText.count(records, "record")
+        + Plurals.count(records, "record")
         + plan.eventTimeSuffix()
         + (isolation == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED
             ? ", read committed"

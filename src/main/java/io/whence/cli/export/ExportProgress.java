@@ -1,7 +1,7 @@
 package io.whence.cli.export;
 
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.Plurals;
 import java.util.concurrent.TimeUnit;
 
 /** A progress line that is updated a few times per second. Not thread-safe. */
@@ -23,8 +23,7 @@ final class ExportProgress {
     if (System.nanoTime() - lastUpdateNanos >= INTERVAL_NANOS) {
       int filled = (int) (fraction * BAR_COLUMNS);
       String bar = "[" + "#".repeat(filled) + "-".repeat(BAR_COLUMNS - filled) + "] ";
-      output.progress(
-          bar + (int) (fraction * 100) + "% read, " + TopicSummaryText.count(records, "record"));
+      output.progress(bar + (int) (fraction * 100) + "% read, " + Plurals.count(records, "record"));
       lastUpdateNanos = System.nanoTime();
       visible = true;
     }

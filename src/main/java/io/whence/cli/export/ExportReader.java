@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.Plurals;
 import io.whence.v1.ExportChunk;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
@@ -66,7 +66,7 @@ final class ExportReader {
     if (undecodableRecordCount > 0) {
       warnings.warn(
           "matches may be missing: "
-              + TopicSummaryText.count(undecodableRecordCount, "record")
+              + Plurals.count(undecodableRecordCount, "record")
               + " could not be decoded; to see why, export with --decode and no filter");
     }
     if (missingEventTimeCount > 0) {
@@ -74,7 +74,7 @@ final class ExportReader {
           "%s %s without a usable event time; the first is %s"
               .formatted(
                   baseRequest.hasToMs() ? "left out" : "included",
-                  TopicSummaryText.count(missingEventTimeCount, "record"),
+                  Plurals.count(missingEventTimeCount, "record"),
                   missingEventTimeExample));
     }
   }

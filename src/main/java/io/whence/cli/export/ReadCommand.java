@@ -12,11 +12,11 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.DecodedData;
 import io.whence.v1.ExportRange;
 import io.whence.v1.IsolationLevel;
@@ -238,7 +238,7 @@ public final class ReadCommand implements Callable<Integer> {
     if (text.isEmpty()) {
       text =
           encoding == ByteFormat.BASE64 && !base64 && decoding.keyFormat() != ByteFormat.BASE64
-              ? TopicSummaryText.count(bytes.size(), "byte") + " (binary)"
+              ? Plurals.count(bytes.size(), "byte") + " (binary)"
               : encoding.format(bytes);
     }
     return new Cell(DisplayText.truncate(DisplayText.printable(text), maxWidth), TextStyle.PLAIN);

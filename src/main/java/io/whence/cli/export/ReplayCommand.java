@@ -13,8 +13,8 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.ShellText;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.cli.serverless.ClientFile;
 import io.whence.v1.IsolationLevel;
 import java.io.IOException;
@@ -225,9 +225,7 @@ public final class ReplayCommand implements Callable<Integer> {
 
   private void reportInterruption(ReplayState state, Exception failure) {
     String stoppedMessage =
-        "the replay stopped with "
-            + TopicSummaryText.count(state.copied(), "record")
-            + " acknowledged";
+        "the replay stopped with " + Plurals.count(state.copied(), "record") + " acknowledged";
     if (state.copied() == 0 && resume == null) {
       output().warn(stoppedMessage);
       return;
@@ -262,9 +260,9 @@ public final class ReplayCommand implements Callable<Integer> {
                 "%s %s to %s (%s, %s)%s"
                     .formatted(
                         verb,
-                        TopicSummaryText.count(count, "record"),
+                        Plurals.count(count, "record"),
                         destination.topic.getTopic(),
-                        TopicSummaryText.count(destination.topic.getPartitionCount(), "partition"),
+                        Plurals.count(destination.topic.getPartitionCount(), "partition"),
                         destination.cluster,
                         copiedEarlier == 0
                             ? ""

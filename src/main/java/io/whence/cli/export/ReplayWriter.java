@@ -6,7 +6,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.whence.cli.export.AppendQueue.Batch;
 import io.whence.cli.export.AppendQueue.BatchGroup;
 import io.whence.cli.output.CallFailedException;
-import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.Plurals;
 import io.whence.v1.AppendResult;
 import io.whence.v1.ExportRange;
 import io.whence.v1.RecordData;
@@ -159,9 +159,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
           ? failed
           : new IOException(
               "%s; the replay also wrote %s that the next run will write again"
-                  .formatted(
-                      failed.getMessage(),
-                      TopicSummaryText.count(recordsSinceCheckpoint, "record")),
+                  .formatted(failed.getMessage(), Plurals.count(recordsSinceCheckpoint, "record")),
               failed);
     } else if (failure != null) {
       throw new IllegalStateException(failure);

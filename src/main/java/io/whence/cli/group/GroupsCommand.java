@@ -9,11 +9,11 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.GroupSummary;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
@@ -90,7 +90,7 @@ public final class GroupsCommand implements Callable<Integer> {
         "  source "
             + DisplayText.printable(response.getSource())
             + ": "
-            + TopicSummaryText.count(response.getGroupsCount(), "group"));
+            + Plurals.count(response.getGroupsCount(), "group"));
     for (String warning : response.getWarningsList()) {
       output.line("    warning: " + DisplayText.printable(warning), TextStyle.YELLOW);
     }

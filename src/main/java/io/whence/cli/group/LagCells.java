@@ -1,10 +1,10 @@
 package io.whence.cli.group;
 
 import io.whence.cli.output.Cells;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
 import io.whence.v1.LagStatus;
@@ -188,7 +188,7 @@ final class LagCells {
       notes.add("backlog " + lag.getBacklogOffsets());
     }
     if (lag.hasLostOffsets()) {
-      notes.add(TopicSummaryText.count(lag.getLostOffsets(), "offset") + " lost");
+      notes.add(Plurals.count(lag.getLostOffsets(), "offset") + " lost");
     }
     if (lag.hasAheadBy()) {
       notes.add(lag.getAheadBy() + " past the log end");

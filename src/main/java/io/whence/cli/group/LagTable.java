@@ -3,12 +3,12 @@ package io.whence.cli.group;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupSummary;
@@ -61,7 +61,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
             : " (%s, %s)"
                 .formatted(
                     Cells.enumLabel(group.getState(), "GROUP_STATE_"),
-                    TopicSummaryText.count(group.getMemberCount(), "member"));
+                    Plurals.count(group.getMemberCount(), "member"));
     boolean isShareGroup = LagCells.isShareGroup(group);
     String noOffsetsSuffix = isShareGroup ? ": no start offsets" : ": no committed offsets";
     return (isShareGroup ? "share group " : "group ")

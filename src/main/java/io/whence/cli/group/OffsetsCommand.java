@@ -14,9 +14,9 @@ import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.cli.output.UserConfirmation;
 import io.whence.v1.DeleteGroupRequest;
 import io.whence.v1.DeleteGroupResponse;
@@ -244,9 +244,6 @@ public final class OffsetsCommand implements Callable<Integer> {
 
   private void printDeleted(String group, long count) {
     output.line(
-        "deleted "
-            + TopicSummaryText.count(count, "offset")
-            + " of group "
-            + DisplayText.printable(group));
+        "deleted " + Plurals.count(count, "offset") + " of group " + DisplayText.printable(group));
   }
 }

@@ -8,7 +8,7 @@ import io.grpc.protobuf.StatusProto;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Failure;
-import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.Plurals;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
@@ -104,7 +104,7 @@ record PlanRenewer(Client client, PlanResetRequest request, PlanResetResponse pl
                 "group '%s' still has %s and keeps committing; nothing was changed. Stop its consumers, or increase --wait"
                     .formatted(
                         activeGroupPlan.getGroup(),
-                        TopicSummaryText.count(activeGroupPlan.getMembersCount(), "member")))
+                        Plurals.count(activeGroupPlan.getMembersCount(), "member")))
             .addDetails(Any.pack(info))
             .build();
     return new CallFailedException(server, StatusProto.toStatusRuntimeException(status));

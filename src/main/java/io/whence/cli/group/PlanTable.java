@@ -4,12 +4,12 @@ import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.AppliedReset;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.PlanOutcome;
@@ -73,7 +73,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   void print(ApplyResetResponse applied) {
     output.line(
         "reset "
-            + TopicSummaryText.count(applied.getPartitionsCount(), "partition")
+            + Plurals.count(applied.getPartitionsCount(), "partition")
             + " of group "
             + DisplayText.printable(applied.getGroup()),
         TextStyle.BOLD);

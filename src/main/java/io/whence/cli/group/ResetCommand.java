@@ -19,9 +19,9 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextStyle;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.cli.output.UserConfirmation;
 import io.whence.cli.output.Watch;
 import io.whence.v1.ApplyResetRequest;
@@ -353,10 +353,7 @@ public final class ResetCommand implements Callable<Integer> {
         plan.getPartitionsList().stream().filter(r -> fallbacks.willCommit(plan, r)).count();
     return changedPartitions == 0
         ? ""
-        : TopicSummaryText.count(changedPartitions, "partition")
-            + " of group '"
-            + plan.getGroup()
-            + "'";
+        : Plurals.count(changedPartitions, "partition") + " of group '" + plan.getGroup() + "'";
   }
 
   private void requireFallbackDecisions(List<PlanResetResponse> plans) {
@@ -369,7 +366,7 @@ public final class ResetCommand implements Callable<Integer> {
     if (!undecided.isEmpty()) {
       throw new BadInputException(
           "--accept-fallbacks",
-          TopicSummaryText.count(undecided.size(), "fallback offset")
+          Plurals.count(undecided.size(), "fallback offset")
               + " not accepted ("
               + DisplayText.truncate(String.join(", ", undecided), 200)
               + "); nothing was changed. Add --accept-fallbacks, --accept-fallback"

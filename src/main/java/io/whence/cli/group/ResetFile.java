@@ -4,7 +4,7 @@ import io.whence.cli.csv.OffsetsCsv;
 import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.TopicSummaryText;
+import io.whence.cli.output.Plurals;
 import io.whence.v1.PartitionOffset;
 import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetRequest;
@@ -55,8 +55,7 @@ record ResetFile(OffsetsCsv csv) {
       }
     }
     if (skipped > 0) {
-      output.warn(
-          file + ": skipped " + TopicSummaryText.count(skipped, "row") + " of other groups");
+      output.warn(file + ": skipped " + Plurals.count(skipped, "row") + " of other groups");
     }
     return new ResetFile(new OffsetsCsv(true, rows, csv.fallbacks()));
   }

@@ -2,9 +2,9 @@ package io.whence.cli.histogram;
 
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.cli.output.TopicSummaryText;
 import io.whence.v1.GetHistogramResponse;
 import java.util.Collections;
 import java.util.List;
@@ -31,7 +31,7 @@ record HistogramChart(OutputOptions output, TimeDisplay times) {
             .formatted(
                 DisplayText.printable(response.getSource()),
                 isolation,
-                TopicSummaryText.count(response.getPartitionsCount(), "partition"),
+                Plurals.count(response.getPartitionsCount(), "partition"),
                 TimeDisplay.formatDuration(response.getBucketMs())),
         TextStyle.DIM);
     output.line("");

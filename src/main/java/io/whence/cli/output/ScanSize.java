@@ -8,7 +8,7 @@ public final class ScanSize {
 
   /** Returns text such as "1200 offsets (about 1.5 MB)". An estimate of 0 bytes is omitted. */
   public static String of(long offsets, double estimatedBytes) {
-    String count = TopicSummaryText.count(offsets, "offset");
+    String count = Plurals.count(offsets, "offset");
     if (estimatedBytes <= 0) {
       return count;
     }

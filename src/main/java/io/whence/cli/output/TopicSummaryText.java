@@ -2,7 +2,7 @@ package io.whence.cli.output;
 
 import io.whence.v1.TopicSummary;
 
-/** Formats topic summaries and counts. */
+/** Formats topic summaries. */
 public final class TopicSummaryText {
   private TopicSummaryText() {}
 
@@ -11,15 +11,10 @@ public final class TopicSummaryText {
     String summary =
         topic.getTopic()
             + ": "
-            + count(topic.getPartitionCount(), "partition")
+            + Plurals.count(topic.getPartitionCount(), "partition")
             + ", source "
             + topic.getSource()
             + (topic.getTopicId().isEmpty() ? "" : ", id " + topic.getTopicId());
     return DisplayText.printable(summary);
-  }
-
-  /** Formats a count followed by a singular or plural noun, such as "1 record" or "3 records". */
-  public static String count(long count, String noun) {
-    return count + " " + noun + (count == 1 ? "" : "s");
   }
 }
