@@ -1,7 +1,8 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.AdminResults;
+import io.whence.kafka.KafkaFailureText;
 import io.whence.model.TopicId;
-import io.whence.source.kafka.PartitionAdminQueries.Policies;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Polls the {@code cleanup.policy} of replicated topics and records it in each replica's compaction
@@ -20,7 +24,7 @@ import java.util.stream.Collectors;
  * poll; any thread may read.
  */
 final class CleanupPolicies {
-  private final PartitionAdminQueries queries;
+  private final KafkaAdmin admin;
   private final Duration interval;
   private final Set<FollowedPartition> polledReplicas = new HashSet<>();
   private final Map<TopicId, Boolean> compactedByTopic = new ConcurrentHashMap<>();
@@ -30,8 +34,8 @@ final class CleanupPolicies {
 
   private long lastFullPollNanos = System.nanoTime();
 
-  CleanupPolicies(PartitionAdminQueries queries, Duration interval) {
-    this.queries = queries;
+  CleanupPolicies(KafkaAdmin admin, Duration interval) {
+    this.admin = admin;
     this.interval = interval;
   }
 
@@ -51,11 +55,12 @@ final class CleanupPolicies {
     }
     List<FollowedPartition> due =
         replicas.stream().filter(r -> !polledReplicas.contains(r)).toList();
-    Policies policies = queries.policies(topicNames(due));
-    failures.keySet().removeAll(policies.compactedByTopic().keySet());
-    failures.putAll(policies.failures());
+    var configs = admin.await(admin.configs(topicNames(due), admin.timeout()));
+    configs.failures().values().removeIf(UnknownTopicOrPartitionException.class::isInstance);
+    failures.keySet().removeAll(configs.values().keySet());
+    configs.failures().forEach((topic, cause) -> failures.put(topic, KafkaFailureText.of(cause)));
     FirstFailure failure = new FirstFailure();
-    due.forEach(replica -> failure.run(() -> apply(policies, replica, nowNanos)));
+    due.forEach(replica -> failure.run(() -> apply(configs, replica, nowNanos)));
     try {
       failure.throwIfAny();
     } catch (IOException e) {
@@ -63,17 +68,25 @@ final class CleanupPolicies {
     }
   }
 
+  private static boolean isCompacted(Map<String, String> config) {
+    return Stream.of(config.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").split(","))
+        .anyMatch(each -> each.strip().equals(TopicConfig.CLEANUP_POLICY_COMPACT));
+  }
+
   private static Set<String> topicNames(List<FollowedPartition> replicas) {
     return replicas.stream().map(each -> each.partition().topic()).collect(Collectors.toSet());
   }
 
-  private void apply(Policies policies, FollowedPartition replica, long requestNanos)
+  private void apply(
+      AdminResults<String, Map<String, String>> configs,
+      FollowedPartition replica,
+      long requestNanos)
       throws IOException {
     String topic = replica.partition().topic();
-    Boolean reportedCompacted = policies.compactedByTopic().get(topic);
-    if (reportedCompacted != null) {
-      compactedByTopic.put(replica.topicId(), reportedCompacted);
-    } else if (!policies.failures().containsKey(topic)) {
+    Map<String, String> config = configs.values().get(topic);
+    if (config != null) {
+      compactedByTopic.put(replica.topicId(), isCompacted(config));
+    } else if (!configs.failures().containsKey(topic)) {
       // The topic was deleted, or the responding broker does not have its metadata yet.
       // The next poll requests the policy again.
       return;
@@ -84,7 +97,7 @@ final class CleanupPolicies {
       replica.compaction().markPolicyUnknown();
     } else if (lastKnownCompacted) {
       replica.compaction().markPolicyCompacted();
-    } else if (reportedCompacted != null) {
+    } else if (config != null) {
       replica.compaction().markPolicyNotCompacted(requestNanos);
     }
   }

@@ -1,13 +1,16 @@
 package io.whence.source.kafka;
 
+import com.google.common.collect.Maps;
+import io.whence.kafka.AdminResults;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaFailureText;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.PartitionAdminQueries.LeaderSize;
+import io.whence.source.kafka.KafkaAdmin.LeaderSize;
 import io.whence.source.kafka.replica.FetchProgress;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.LeaderOffset;
-import io.whence.source.kafka.replica.Leaders;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,11 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +47,7 @@ final class CompactionChecks {
   private static final long UNKNOWN_SIZE_FETCH_BYTES = 64 << 10;
   private static final long UNKNOWN_END = -1;
 
-  private final Leaders leaders;
-  private final PartitionAdminQueries queries;
+  private final KafkaAdmin admin;
   private final CleanupPolicies policies;
   private final CompactionFetcher fetcher;
   private final Duration interval;
@@ -95,14 +93,12 @@ final class CompactionChecks {
   }
 
   CompactionChecks(
-      Leaders leaders,
-      PartitionAdminQueries queries,
+      KafkaAdmin admin,
       CleanupPolicies policies,
       CompactionFetcher fetcher,
       Duration interval,
       ObjLongConsumer<TopicPartition> onRemoved) {
-    this.leaders = leaders;
-    this.queries = queries;
+    this.admin = admin;
     this.policies = policies;
     this.fetcher = fetcher;
     this.interval = interval;
@@ -172,18 +168,18 @@ final class CompactionChecks {
       fetched.put(replica, replica.fetchProgress());
       latestPositions.put(replica.partition(), new Position.Latest());
     }
-    PartitionAdminQueries.Sizes sizes = queries.describeSizes(latestPositions.keySet());
-    sizeFailure = sizes.failure();
-    var responses =
-        leaders.listOffsets(latestPositions, IsolationLevel.READ_UNCOMMITTED, fetcher.timeout());
+    var sizes = admin.awaitSizes(latestPositions.keySet());
+    sizeFailure =
+        sizes.failures().values().stream().findAny().map(KafkaFailureText::of).orElse(null);
+    Map<TopicPartition, Long> ends = awaitOffsets(latestPositions);
     Map<FollowedPartition, SizeMeasurement> measurements = new HashMap<>();
     for (FollowedPartition replica : due) {
       measurements.put(
           replica,
           new SizeMeasurement(
-              Optional.ofNullable(sizes.byPartition().get(replica.partition())),
+              Optional.ofNullable(sizes.values().get(replica.partition())),
               requireValue(fetched, replica),
-              awaitEndOffset(Objects.requireNonNull(responses.get(replica.partition())))));
+              ends.getOrDefault(replica.partition(), UNKNOWN_END)));
     }
     boolean hadConcurrentWrites =
         measurements.values().stream().anyMatch(SizeMeasurement::hadConcurrentWrites);
@@ -210,12 +206,13 @@ final class CompactionChecks {
     return originNanos + ((afterNanos - originNanos) / intervalNanos + 1) * intervalNanos;
   }
 
-  private long awaitEndOffset(CompletableFuture<LeaderOffset> end) throws InterruptedException {
-    try {
-      return end.get(fetcher.timeout().toMillis(), TimeUnit.MILLISECONDS).offset();
-    } catch (ExecutionException | TimeoutException e) {
-      return UNKNOWN_END;
-    }
+  private Map<TopicPartition, Long> awaitOffsets(Map<TopicPartition, Position> positions)
+      throws InterruptedException {
+    var responses =
+        admin.listOffsets(positions, IsolationLevel.READ_UNCOMMITTED, fetcher.timeout());
+    return Maps.transformValues(
+        AdminResults.await(responses, Deadline.in(fetcher.timeout())).values(),
+        LeaderOffset::offset);
   }
 
   /** Returns whether the partition's size makes a reread unnecessary in this round. */

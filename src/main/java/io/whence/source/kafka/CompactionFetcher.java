@@ -1,6 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.kafka.Bandwidth;
+import io.whence.kafka.KafkaFailureText;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -23,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Sends the Fetch requests that reread compacted partitions to detect removed records. It uses one
@@ -47,7 +49,7 @@ final class CompactionFetcher {
   private static final int BANDWIDTH_DIVISOR = 2;
 
   private final Brokers leaders;
-  private final PartitionAdminQueries queries;
+  private final KafkaAdmin admin;
   private final Bandwidth bandwidth;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -56,9 +58,9 @@ final class CompactionFetcher {
 
   private long resumeNanos = System.nanoTime();
 
-  CompactionFetcher(Brokers leaders, PartitionAdminQueries queries, Bandwidth bandwidth) {
+  CompactionFetcher(Brokers leaders, KafkaAdmin admin, Bandwidth bandwidth) {
     this.leaders = leaders;
-    this.queries = queries;
+    this.admin = admin;
     this.bandwidth = bandwidth;
   }
 
@@ -161,13 +163,23 @@ final class CompactionFetcher {
   boolean isSameTopic(FollowedPartition replica) throws IOException {
     try {
       if (!verifiedTopicIds.contains(replica.topicId())
-          && queries.hasId(replica.partition().topic(), replica.topicId())) {
+          && hasId(replica.partition().topic(), replica.topicId())) {
         verifiedTopicIds.add(replica.topicId());
       }
       return verifiedTopicIds.contains(replica.topicId());
     } catch (InterruptedException e) {
       throw interrupted();
     }
+  }
+
+  private boolean hasId(String topic, TopicId id) throws IOException, InterruptedException {
+    var ids = admin.await(admin.topicIds(Set.of(topic)));
+    Throwable failure = ids.failures().get(topic);
+    if (failure != null && !(failure instanceof UnknownTopicOrPartitionException)) {
+      throw new IOException(
+          "cannot fetch the ID of topic '" + topic + "': " + KafkaFailureText.of(failure), failure);
+    }
+    return id.equals(ids.values().get(topic));
   }
 
   Duration timeout() {

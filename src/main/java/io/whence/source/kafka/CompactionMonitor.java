@@ -43,7 +43,7 @@ final class CompactionMonitor implements AutoCloseable {
   CompactionMonitor(
       String source,
       Supplier<List<FollowedPartition>> replicas,
-      KafkaMetadataClient admin,
+      KafkaAdmin admin,
       KafkaOptions options,
       Bandwidth bandwidth,
       DownloadLedger downloads) {
@@ -53,7 +53,6 @@ final class CompactionMonitor implements AutoCloseable {
     this.events = options.resources().events();
     this.interval = options.timing().compactionCheck();
     Duration refresh = options.timing().refresh();
-    PartitionAdminQueries queries = admin.partitionQueries();
     // Use a separate client, so that compaction checks never delay lookups.
     this.leaders =
         new LeaderClient(
@@ -63,13 +62,12 @@ final class CompactionMonitor implements AutoCloseable {
             0,
             options.resources().threads(),
             this::recordRefetchedBytes);
-    this.fetcher = new CompactionFetcher(leaders, queries, bandwidth);
+    this.fetcher = new CompactionFetcher(leaders, admin, bandwidth);
     this.policies =
-        new CleanupPolicies(queries, refresh.isZero() ? interval : min(interval, refresh));
+        new CleanupPolicies(admin, refresh.isZero() ? interval : min(interval, refresh));
     this.checks =
         new CompactionChecks(
             admin,
-            queries,
             policies,
             fetcher,
             interval,

@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import com.google.common.collect.Maps;
 import io.whence.log.LogSnapshot;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
@@ -7,6 +8,7 @@ import io.whence.source.ExpectedDownload;
 import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.LeaderOffset;
 import io.whence.text.ByteSizes;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.jboss.logging.Logger;
@@ -36,7 +39,7 @@ final class DownloadForecast {
   private static final long LARGE_OFFSETS = 10_000_000;
 
   private final String source;
-  private final PartitionAdminQueries queries;
+  private final KafkaAdmin admin;
 
   /** Provides the timestamp from which each topic should be indexed. */
   private final IndexDemand demand;
@@ -44,10 +47,9 @@ final class DownloadForecast {
   private final KafkaOptions options;
   private volatile Optional<String> startupWarning = Optional.empty();
 
-  DownloadForecast(
-      String source, PartitionAdminQueries queries, IndexDemand demand, KafkaOptions options) {
+  DownloadForecast(String source, KafkaAdmin admin, IndexDemand demand, KafkaOptions options) {
     this.source = source;
-    this.queries = queries;
+    this.admin = admin;
     this.demand = demand;
     this.options = options;
   }
@@ -117,7 +119,7 @@ final class DownloadForecast {
             ? "To stop indexing a topic, run whence index drop TOPIC"
             : "To index only the topics that are queried, restart with -Dwhence.kafka."
                 + source
-                + ".start=on-demand; for single queries, use the CLI with --bootstrap-server";
+                + ".start=on-demand; for single admin, use the CLI with --bootstrap-server";
     return Optional.of("needs to download " + size + " from Kafka for its index. " + alternative);
   }
 
@@ -160,14 +162,13 @@ final class DownloadForecast {
 
   private ExpectedDownload estimate(Map<TopicPartition, Replica> replicas)
       throws InterruptedException {
-    Set<TopicPartition> partitionsWithLeader = queries.leaders(replicas.keySet()).keySet();
-    var starts = queries.offsets(partitionsWithLeader, name -> OffsetSpec.earliest());
-    var localStarts = queries.offsets(starts.keySet(), name -> OffsetSpec.earliestLocal());
+    Set<TopicPartition> partitionsWithLeader = admin.awaitLeaders(replicas.keySet()).keySet();
+    var starts = offsets(partitionsWithLeader, name -> OffsetSpec.earliest());
+    var localStarts = offsets(starts.keySet(), name -> OffsetSpec.earliestLocal());
     var firstOffsets =
-        queries.offsets(
-            starts.keySet(), name -> Objects.requireNonNull(replicas.get(name)).start());
-    var ends = queries.offsets(starts.keySet(), name -> OffsetSpec.latest());
-    var sizes = queries.sizes(ends.keySet());
+        offsets(starts.keySet(), name -> Objects.requireNonNull(replicas.get(name)).start());
+    var ends = offsets(starts.keySet(), name -> OffsetSpec.latest());
+    var sizes = admin.awaitSizes(ends.keySet()).values();
     ExpectedDownload total = ExpectedDownload.NONE;
     for (Map.Entry<TopicPartition, Replica> replica : replicas.entrySet()) {
       TopicPartition name = replica.getKey();
@@ -191,5 +192,11 @@ final class DownloadForecast {
                   size == null ? 0 : size.sizeBytes()));
     }
     return total;
+  }
+
+  private Map<TopicPartition, Long> offsets(
+      Set<TopicPartition> partitions, Function<TopicPartition, OffsetSpec> spec)
+      throws InterruptedException {
+    return Maps.transformValues(admin.awaitOffsets(partitions, spec), LeaderOffset::offset);
   }
 }

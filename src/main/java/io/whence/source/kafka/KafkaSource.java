@@ -1,8 +1,10 @@
 package io.whence.source.kafka;
 
+import com.google.common.collect.Comparators;
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.decode.EventTimeSetting;
+import io.whence.kafka.AdminResults;
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.client.ClientFactory;
@@ -69,8 +71,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +92,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
    */
   private static final int MAX_WARNINGS = 20;
 
+  private static final Duration MAX_CONFIG_WAIT = Duration.ofSeconds(2);
   private static final Duration DELETE_DELAY = Duration.ofMinutes(1);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
   private static final Duration START_LOOKUP_INTERVAL = Duration.ofSeconds(1);
@@ -98,7 +104,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final Optional<EventTimeIndex> eventIndex;
   private final Optional<EventTimeSetting> eventTime;
   private final ClientFactory clients;
-  private final KafkaMetadataClient admin;
+  private final KafkaAdmin admin;
   private final DownloadLedger downloads = new DownloadLedger(System::nanoTime);
   private final RecordReads recordReads;
   private final LeaderClient leaders;
@@ -148,7 +154,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.processLock = processLock;
     this.options = options;
     this.clients = new ClientFactory(options.client());
-    this.admin = new KafkaMetadataClient(clients, options.timing().request());
+    this.admin = new KafkaAdmin(clients, options.timing().request());
     this.leaders = newLeaderClient();
     this.logEnds = newLogEndClient();
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
@@ -171,7 +177,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.metadataChecks = newMetadataChecks();
     this.servedTopics = new ServedTopics(topics, filter, refresh, resolver, metadataChecks);
     this.recordReads = newRecordReads();
-    this.forecast = new DownloadForecast(name, admin.partitionQueries(), indexDemand, options);
+    this.forecast = new DownloadForecast(name, admin, indexDemand, options);
     this.reportThreads = newReportThreads();
     this.statistics = newStatistics();
     this.onDemand = indexDemand.isOnDemand() ? Optional.of(newIndexControl()) : Optional.empty();
@@ -247,7 +253,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private KafkaStatistics newStatistics() {
-    TopicSurvey survey = new TopicSurvey(admin, options.timing().request());
+    TopicSurvey survey = new TopicSurvey(admin);
     return new SourceStatistics(
         topics, indexDemand, downloads, survey, reportThreads, options.resources().clock());
   }
@@ -580,11 +586,32 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             });
   }
 
+  /** Waits only briefly, because callers can proceed without the configuration. */
   @Override
   public Uni<Map<String, Map<String, String>>> topicConfigs(
       Collection<String> names, BrokerWait wait) {
-    return TopicConfigs.describe(
-        admin.client(), names, options.timing().brokerTimeout(wait.cancellation()), wait);
+    Duration timeout =
+        Comparators.min(
+            MAX_CONFIG_WAIT, options.timing().brokerTimeout(wait.cancellation()).dividedBy(4));
+    return wait.await(timeout, () -> admin.configs(names, timeout), Map::values)
+        .map(KafkaSource::availableConfigs)
+        .onFailure(BrokerWait::isOverloaded)
+        .recoverWithItem(Map.of());
+  }
+
+  private static Map<String, Map<String, String>> availableConfigs(
+      Map<String, CompletableFuture<Map<String, String>>> responses) {
+    var configs = AdminResults.of(responses);
+    configs
+        .failures()
+        .forEach(
+            (topic, cause) -> {
+              if (cause instanceof AuthorizationException
+                  || cause instanceof UnsupportedVersionException) {
+                configs.values().put(topic, Map.of());
+              }
+            });
+    return configs.values();
   }
 
   @Override

@@ -141,7 +141,7 @@ final class KafkaTopicCache implements Indexer.Topics {
       throws IOException {
     FollowedTopic cached = topics.get(name);
     if (cached != null) {
-      reconcile(name, new KafkaMetadataClient.Topic(cached.id(), cached.count()), isShuttingDown);
+      reconcile(name, new KafkaAdmin.Topic(cached.id(), cached.count()), isShuttingDown);
     }
   }
 
@@ -242,8 +242,7 @@ final class KafkaTopicCache implements Indexer.Topics {
    *
    * @param isShuttingDown checked before each log is opened, to abort at shutdown
    */
-  synchronized void update(
-      Map<String, KafkaMetadataClient.Topic> listing, BooleanSupplier isShuttingDown) {
+  synchronized void update(Map<String, KafkaAdmin.Topic> listing, BooleanSupplier isShuttingDown) {
     if (initialPartitionCounts == null) {
       Map<TopicId, Integer> counts = new HashMap<>();
       listing.values().forEach(topic -> counts.put(topic.id(), topic.partitionCount()));
@@ -275,8 +274,7 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Starts replicating a new or recreated topic, or added partitions, without waiting for the next
    * listing.
    */
-  synchronized void update(
-      String name, KafkaMetadataClient.Topic topic, BooleanSupplier isShuttingDown) {
+  synchronized void update(String name, KafkaAdmin.Topic topic, BooleanSupplier isShuttingDown) {
     Map<String, WhenceException> topicFailures = new TreeMap<>(failures);
     topicFailures.remove(name);
     update(topicFailures, name, topic, isShuttingDown);
@@ -306,7 +304,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   private void update(
       Map<String, WhenceException> topicFailures,
       String name,
-      KafkaMetadataClient.Topic metadata,
+      KafkaAdmin.Topic metadata,
       BooleanSupplier isShuttingDown) {
     if (isRetired(metadata.id())) {
       return;
@@ -374,8 +372,7 @@ final class KafkaTopicCache implements Indexer.Topics {
    * Publishes a topic with the replicas that this node should host. On failure, the previous
    * replicas stay published.
    */
-  private void reconcile(
-      String name, KafkaMetadataClient.Topic metadata, BooleanSupplier isShuttingDown)
+  private void reconcile(String name, KafkaAdmin.Topic metadata, BooleanSupplier isShuttingDown)
       throws IOException {
     FollowedTopic empty = new FollowedTopic(source, name, metadata.id(), 0, List.of());
     FollowedTopic previous = topics.getOrDefault(name, empty);

@@ -94,7 +94,7 @@ final class MetadataChecks implements AutoCloseable {
    * Topic metadata that differs from the cached topic, together with the checks to complete after
    * the cache has been updated.
    */
-  private record Change(KafkaMetadataClient.Topic topic, List<CompletableFuture<Void>> checks) {
+  private record Change(KafkaAdmin.Topic topic, List<CompletableFuture<Void>> checks) {
     Change merge(Change newer) {
       return new Change(
           newer.topic, Stream.concat(checks.stream(), newer.checks.stream()).toList());
@@ -104,8 +104,7 @@ final class MetadataChecks implements AutoCloseable {
   /** Sends DescribeTopics. A topic that does not exist or is excluded gets an empty result. */
   @FunctionalInterface
   interface Describer {
-    Map<String, CompletableFuture<Optional<KafkaMetadataClient.Topic>>> describe(
-        Collection<String> names);
+    Map<String, CompletableFuture<Optional<KafkaAdmin.Topic>>> describe(Collection<String> names);
   }
 
   /**
@@ -339,7 +338,7 @@ final class MetadataChecks implements AutoCloseable {
 
   private void await(
       String name,
-      CompletableFuture<Optional<KafkaMetadataClient.Topic>> response,
+      CompletableFuture<Optional<KafkaAdmin.Topic>> response,
       Deadline deadline,
       CompletableFuture<Void> check)
       throws InterruptedException {
@@ -371,8 +370,7 @@ final class MetadataChecks implements AutoCloseable {
     check.complete(null);
   }
 
-  private void handleFound(
-      String name, KafkaMetadataClient.Topic metadata, CompletableFuture<Void> check) {
+  private void handleFound(String name, KafkaAdmin.Topic metadata, CompletableFuture<Void> check) {
     FollowedTopic cached = topics.find(name).orElse(null);
     if (cached != null
         && cached.id().equals(metadata.id())

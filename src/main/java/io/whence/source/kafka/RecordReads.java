@@ -30,7 +30,7 @@ import java.util.function.LongConsumer;
  */
 final class RecordReads {
   private final ServedTopics servedTopics;
-  private final KafkaMetadataClient admin;
+  private final KafkaAdmin admin;
   private final MetadataChecks checks;
   private final KafkaOptions.Timing timing;
   private final LongConsumer onBytesDownloaded;
@@ -39,7 +39,7 @@ final class RecordReads {
   RecordReads(
       String source,
       ServedTopics servedTopics,
-      KafkaMetadataClient admin,
+      KafkaAdmin admin,
       MetadataChecks checks,
       KafkaOptions.Timing timing,
       LongConsumer onBytesDownloaded) {

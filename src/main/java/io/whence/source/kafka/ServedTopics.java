@@ -51,7 +51,7 @@ record ServedTopics(
   @Override
   public void created(String name, TopicId id, int partitionCount) {
     if (refresh.isInitialized() && exclusionCause(name).isEmpty()) {
-      topics.update(name, new KafkaMetadataClient.Topic(id, partitionCount), refresh::hasEnded);
+      topics.update(name, new KafkaAdmin.Topic(id, partitionCount), refresh::hasEnded);
       startResolver.lookUpOffsets();
     }
   }

@@ -1,6 +1,6 @@
 package io.whence.source.kafka;
 
-import io.whence.source.kafka.PartitionAdminQueries.LeaderSize;
+import io.whence.source.kafka.KafkaAdmin.LeaderSize;
 import io.whence.source.kafka.replica.FetchProgress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -79,7 +79,7 @@ final class TopicRefresh implements AutoCloseable {
   /** Lists the topics to replicate. */
   @FunctionalInterface
   interface Lister {
-    Map<String, KafkaMetadataClient.Topic> list()
+    Map<String, KafkaAdmin.Topic> list()
         throws InterruptedException, ExecutionException, TimeoutException;
   }
 
@@ -115,7 +115,7 @@ final class TopicRefresh implements AutoCloseable {
 
   private void refresh() throws InterruptedException {
     try {
-      Map<String, KafkaMetadataClient.Topic> listing = lister.list();
+      Map<String, KafkaAdmin.Topic> listing = lister.list();
       reachable = true;
       if (!hasMetadata) {
         // Any earlier problem was a failure to list the topics, and listing has now succeeded.
@@ -154,7 +154,7 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /** Removes the local replicas of deleted topics. Returns an error message, or null on success. */
-  private @Nullable String removeDeletedTopics(Map<String, KafkaMetadataClient.Topic> listing)
+  private @Nullable String removeDeletedTopics(Map<String, KafkaAdmin.Topic> listing)
       throws InterruptedException {
     Set<TopicId> liveTopicIds = new HashSet<>();
     listing.values().forEach(topic -> liveTopicIds.add(topic.id()));

@@ -1,14 +1,10 @@
 package io.whence.source.kafka;
 
-import io.whence.model.IsolationLevel;
-import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.source.KafkaStatistics.TimeRange;
 import io.whence.source.TopicActivity;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.LeaderOffset;
-import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,17 +13,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.OffsetSpec;
 
 /**
  * Measures the traffic and time range of topics with ListOffsets, in a few requests per broker. Its
  * methods block. Thread-safe.
  */
-record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
+record TopicSurvey(KafkaAdmin admin) {
   /**
    * The ListOffsets results of a survey. A partition is omitted if its start or end offset could
    * not be listed. The last two maps hold the results of the MAX_TIMESTAMP lookup and the lookup by
@@ -110,11 +105,11 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
     // Skip partitions without a leader, which would delay the requests for all other partitions.
     Set<TopicPartition> partitionsWithLeader =
         admin
-            .partitionQueries()
-            .leaders(topics.stream().flatMap(TopicSurvey::partitions).collect(Collectors.toSet()))
+            .awaitLeaders(
+                topics.stream().flatMap(TopicSurvey::partitions).collect(Collectors.toSet()))
             .keySet();
-    var starts = offsets(partitionsWithLeader, new Position.Earliest());
-    var ends = offsets(starts.keySet(), new Position.Latest());
+    var starts = admin.awaitOffsets(partitionsWithLeader, each -> OffsetSpec.earliest());
+    var ends = admin.awaitOffsets(starts.keySet(), each -> OffsetSpec.latest());
     Set<TopicPartition> empty = new HashSet<>();
     Set<TopicPartition> nonEmpty = new HashSet<>();
     ends.forEach(
@@ -126,32 +121,7 @@ record TopicSurvey(KafkaMetadataClient admin, Duration timeout) {
     return new SurveyOffsets(
         empty,
         ends,
-        offsets(nonEmpty, new Position.MaxTimestamp()),
-        offsets(nonEmpty, new Position.AtOrAfter(sinceMs)));
-  }
-
-  /**
-   * Sends ListOffsets for the same position, such as the earliest offset, to each partition. Failed
-   * partitions are omitted; for example, MAX_TIMESTAMP fails before Kafka 3.0.
-   */
-  private Map<TopicPartition, LeaderOffset> offsets(
-      Collection<TopicPartition> partitions, Position position) {
-    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses =
-        admin.listOffsets(
-            partitions.stream().collect(Collectors.toMap(each -> each, each -> position)),
-            IsolationLevel.READ_UNCOMMITTED,
-            timeout);
-    CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new))
-        .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((done, failure) -> true)
-        .join();
-    Map<TopicPartition, LeaderOffset> offsets = new HashMap<>();
-    responses.forEach(
-        (partition, response) -> {
-          if (response.isDone() && !response.isCompletedExceptionally()) {
-            offsets.put(partition, response.join());
-          }
-        });
-    return offsets;
+        admin.awaitOffsets(nonEmpty, each -> OffsetSpec.maxTimestamp()),
+        admin.awaitOffsets(nonEmpty, each -> OffsetSpec.forTimestamp(sinceMs)));
   }
 }

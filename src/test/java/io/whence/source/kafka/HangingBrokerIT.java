@@ -48,22 +48,22 @@ class HangingBrokerIT {
       KafkaTopics.create(admin, new NewTopic("orders", Map.of(0, List.of(3))));
       Map<String, Object> client = Map.of("bootstrap.servers", brokers.bootstrapServers());
       brokers.broker(2).pause();
-      List<KafkaMetadataClient> clients =
-          Stream.generate(() -> new KafkaMetadataClient(new ClientFactory(client), REQUEST_TIMEOUT))
+      List<KafkaAdmin> clients =
+          Stream.generate(() -> new KafkaAdmin(new ClientFactory(client), REQUEST_TIMEOUT))
               .limit(CLIENTS)
               .toList();
       ExecutorService executor = Executors.newFixedThreadPool(CLIENTS);
       try {
-        List<Future<Map<String, KafkaMetadataClient.Topic>>> responses =
+        List<Future<Map<String, KafkaAdmin.Topic>>> responses =
             clients.stream()
                 .map(metadataClient -> executor.submit(() -> awaitTopics(metadataClient)))
                 .toList();
-        for (Future<Map<String, KafkaMetadataClient.Topic>> response : responses) {
+        for (Future<Map<String, KafkaAdmin.Topic>> response : responses) {
           assertThat(response.get()).containsOnlyKeys("orders");
         }
       } finally {
         executor.shutdownNow();
-        clients.forEach(KafkaMetadataClient::close);
+        clients.forEach(KafkaAdmin::close);
       }
       try (KafkaSourceRig cluster = KafkaSourceRig.open(directory, brokers.bootstrapServers())) {
         await()
@@ -75,7 +75,7 @@ class HangingBrokerIT {
     }
   }
 
-  private static Map<String, KafkaMetadataClient.Topic> awaitTopics(KafkaMetadataClient client) {
+  private static Map<String, KafkaAdmin.Topic> awaitTopics(KafkaAdmin client) {
     KafkaOptions.Topics allTopics =
         new KafkaOptions.Topics(Pattern.compile(".*"), Pattern.compile(""));
     return await()
@@ -97,7 +97,7 @@ class HangingBrokerIT {
             "socket.connection.setup.timeout.ms",
             "8000");
     AdminClientConfig client =
-        new AdminClientConfig(KafkaMetadataClient.settings(configured, REQUEST_TIMEOUT));
+        new AdminClientConfig(KafkaAdmin.settings(configured, REQUEST_TIMEOUT));
     assertThat(client.getInt("request.timeout.ms")).isEqualTo(9_000);
     assertThat(client.getInt("default.api.timeout.ms")).isGreaterThan(9_000);
     assertThat(client.getLong("socket.connection.setup.timeout.ms")).isEqualTo(8_000);

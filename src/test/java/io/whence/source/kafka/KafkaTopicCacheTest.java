@@ -55,12 +55,8 @@ class KafkaTopicCacheTest {
   void topicThatFailsToOpen_doesNotAffectOthersAndIsRetried() throws IOException {
     canOpen = false;
     KafkaTopicCache topics = topics();
-    Map<String, KafkaMetadataClient.Topic> listing =
-        Map.of(
-            "orders",
-            new KafkaMetadataClient.Topic(ORDERS, 3),
-            "other",
-            new KafkaMetadataClient.Topic(OTHER, 1));
+    Map<String, KafkaAdmin.Topic> listing =
+        Map.of("orders", new KafkaAdmin.Topic(ORDERS, 3), "other", new KafkaAdmin.Topic(OTHER, 1));
 
     topics.update(listing, () -> false);
     assertThat(topics.all()).containsOnlyKeys("other");
@@ -77,7 +73,7 @@ class KafkaTopicCacheTest {
   @Test
   void topicMissingFromTwoRefreshes_isRemoved() throws IOException {
     KafkaTopicCache topics = topics();
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 1)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(ORDERS, 1)), () -> false);
 
     topics.update(Map.of(), () -> false);
     assertThat(topics.all()).containsOnlyKeys("orders");
@@ -88,9 +84,9 @@ class KafkaTopicCacheTest {
         .as("the topic may only be hidden by ACLs")
         .exists();
 
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 1)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(ORDERS, 1)), () -> false);
     assertThat(topics.failures()).isEmpty();
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(OTHER, 1)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(OTHER, 1)), () -> false);
     assertThat(directory.resolve(ORDERS.toString())).doesNotExist();
     assertThat(directory.resolve(OTHER.toString())).exists();
     topics.close(Thread::new);
@@ -99,7 +95,7 @@ class KafkaTopicCacheTest {
   @Test
   void recreatedTopic_isVisibleInCacheBeforeWatchersOfTheOldTopicAreNotified() throws IOException {
     KafkaTopicCache topics = topics();
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 3)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(ORDERS, 3)), () -> false);
     List<Optional<TopicId>> idsAtNotification = new ArrayList<>();
     topics
         .partitions()
@@ -110,7 +106,7 @@ class KafkaTopicCacheTest {
                         Long.MAX_VALUE,
                         () -> idsAtNotification.add(topics.find("orders").map(FollowedTopic::id))));
 
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(OTHER, 2)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(OTHER, 2)), () -> false);
 
     assertThat(topics.failures()).isEmpty();
     assertThat(topics.all().get("orders").count()).isEqualTo(2);
@@ -122,16 +118,16 @@ class KafkaTopicCacheTest {
   @Test
   void recreatedTopicThatFailsToOpen_stillRemovesTheOldOne() throws IOException {
     KafkaTopicCache topics = topics();
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 2)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(ORDERS, 2)), () -> false);
     canOpen = false;
 
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(OTHER, 2)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(OTHER, 2)), () -> false);
     assertThat(topics.all()).isEmpty();
     assertThat(topics.failures().get("orders")).hasMessageContaining("disk full");
     assertThat(directory.resolve(ORDERS.toString())).doesNotExist();
 
     canOpen = true;
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(OTHER, 2)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(OTHER, 2)), () -> false);
     assertThat(topics.all().get("orders").id()).isEqualTo(OTHER);
     topics.close(Thread::new);
   }
@@ -139,13 +135,9 @@ class KafkaTopicCacheTest {
   @Test
   void wasInFirstListing_partitionCreatedAfterStartup_returnsFalse() throws IOException {
     KafkaTopicCache topics = topics();
-    topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 2)), () -> false);
+    topics.update(Map.of("orders", new KafkaAdmin.Topic(ORDERS, 2)), () -> false);
     topics.update(
-        Map.of(
-            "orders",
-            new KafkaMetadataClient.Topic(ORDERS, 3),
-            "other",
-            new KafkaMetadataClient.Topic(OTHER, 1)),
+        Map.of("orders", new KafkaAdmin.Topic(ORDERS, 3), "other", new KafkaAdmin.Topic(OTHER, 1)),
         () -> false);
 
     assertThat(topics.wasInFirstListing(ORDERS, 1)).isTrue();

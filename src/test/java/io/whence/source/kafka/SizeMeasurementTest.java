@@ -2,7 +2,7 @@ package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.source.kafka.PartitionAdminQueries.LeaderSize;
+import io.whence.source.kafka.KafkaAdmin.LeaderSize;
 import io.whence.source.kafka.replica.FetchProgress;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -130,7 +130,7 @@ class TopicRefreshTest {
             LogMemory.defaults()));
   }
 
-  private Map<String, KafkaMetadataClient.Topic> listTopics() throws TimeoutException {
+  private Map<String, KafkaAdmin.Topic> listTopics() throws TimeoutException {
     if (hangs.get()) {
       requesting.set(true);
       disk.acquireUninterruptibly();
@@ -139,7 +139,7 @@ class TopicRefreshTest {
     if (unreachable.get()) {
       throw new TimeoutException("request timed out");
     }
-    return empty.get() ? Map.of() : Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 1));
+    return empty.get() ? Map.of() : Map.of("orders", new KafkaAdmin.Topic(ORDERS, 1));
   }
 
   private FollowedPartition openSlowly(TopicId id, FollowedLog log) {

@@ -1,7 +1,9 @@
 package io.whence.source.kafka;
 
 import com.google.common.collect.Maps;
+import io.whence.kafka.AdminResults;
 import io.whence.kafka.ClientTimeouts;
+import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicIds;
 import io.whence.kafka.client.ClientFactory;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,23 +28,32 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the admin client requests of a Kafka source, each with a timeout. Thread-safe. */
-final class KafkaMetadataClient implements Leaders, AutoCloseable {
+/**
+ * Sends the admin client requests of a Kafka source, each with a timeout. A method that returns
+ * futures does not block; {@link #await} waits for them. Thread-safe.
+ */
+final class KafkaAdmin implements Leaders, AutoCloseable {
   private final ClientFactory clients;
   private final ReconnectingAdmin admin;
   private final int timeoutMs;
@@ -51,7 +63,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
-  KafkaMetadataClient(ClientFactory clients, Duration requestTimeout) {
+  KafkaAdmin(ClientFactory clients, Duration requestTimeout) {
     this.clients = clients;
     timeoutMs = Math.toIntExact(requestTimeout.toMillis());
     admin =
@@ -157,25 +169,35 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   @Override
   public Map<TopicPartition, CompletableFuture<LeaderOffset>> listOffsets(
       Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration timeout) {
-    if (positions.isEmpty()) {
+    return offsets(
+        Maps.transformValues(positions, KafkaAdmin::spec),
+        new ListOffsetsOptions(toKafka(isolation)).timeoutMs(Math.toIntExact(timeout.toMillis())));
+  }
+
+  /**
+   * Waits for one offset per partition, and omits failures, such as an unreachable leader or an
+   * {@link OffsetSpec} that the broker does not support. Every partition must have a leader.
+   */
+  Map<TopicPartition, LeaderOffset> awaitOffsets(
+      Set<TopicPartition> partitions, Function<TopicPartition, OffsetSpec> spec)
+      throws InterruptedException {
+    return await(
+            offsets(
+                Maps.asMap(partitions, spec::apply), new ListOffsetsOptions().timeoutMs(timeoutMs)))
+        .values();
+  }
+
+  private Map<TopicPartition, CompletableFuture<LeaderOffset>> offsets(
+      Map<TopicPartition, OffsetSpec> specs, ListOffsetsOptions options) {
+    if (specs.isEmpty()) {
       return Map.of();
     }
-    Map<org.apache.kafka.common.TopicPartition, OffsetSpec> specs = new HashMap<>();
-    positions.forEach((partition, position) -> specs.put(toKafka(partition), spec(position)));
-    ListOffsetsOptions options =
-        new ListOffsetsOptions(toKafka(isolation)).timeoutMs(Math.toIntExact(timeout.toMillis()));
-    ListOffsetsResult result = admin.client().listOffsets(specs, options);
-    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses = new HashMap<>();
-    for (TopicPartition partition : positions.keySet()) {
-      responses.put(
-          partition,
-          result
-              .partitionResult(toKafka(partition))
-              .toCompletionStage()
-              .thenApply(KafkaMetadataClient::leaderOffset)
-              .toCompletableFuture());
-    }
-    return responses;
+    Map<org.apache.kafka.common.TopicPartition, OffsetSpec> request = new HashMap<>();
+    specs.forEach((partition, spec) -> request.put(toKafka(partition), spec));
+    ListOffsetsResult result = admin.client().listOffsets(request, options);
+    return Maps.toMap(
+        specs.keySet(),
+        each -> map(result.partitionResult(toKafka(each)), KafkaAdmin::leaderOffset));
   }
 
   private static OffsetSpec spec(Position position) {
@@ -205,7 +227,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   @Override
   public Map<String, CompletableFuture<Map<Integer, Integer>>> leaderIds(
       Collection<String> topics) {
-    return describe(topics, KafkaMetadataClient::leaderIdsByPartition);
+    return describe(topics, KafkaAdmin::leaderIdsByPartition);
   }
 
   @Override
@@ -213,22 +235,93 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     return describe(topics, TopicIds::of);
   }
 
+  /** Waits for the leader ID of each partition that has one and whose topic can be described. */
+  Map<TopicPartition, Integer> awaitLeaders(Set<TopicPartition> partitions)
+      throws InterruptedException {
+    Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    Map<TopicPartition, Integer> leaders = new HashMap<>();
+    await(leaderIds(topics))
+        .values()
+        .forEach(
+            (topic, ids) -> ids.forEach((n, id) -> leaders.put(new TopicPartition(topic, n), id)));
+    leaders.keySet().retainAll(partitions);
+    return leaders;
+  }
+
+  /** Returns the settings of topics, keyed by Kafka's setting names. */
+  Map<String, CompletableFuture<Map<String, String>>> configs(
+      Collection<String> topics, Duration timeout) {
+    if (topics.isEmpty()) {
+      return Map.of();
+    }
+    List<ConfigResource> resources =
+        topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic)).toList();
+    Map<String, CompletableFuture<Map<String, String>>> responses = new HashMap<>();
+    admin
+        .client()
+        .describeConfigs(
+            resources, new DescribeConfigsOptions().timeoutMs(Math.toIntExact(timeout.toMillis())))
+        .values()
+        .forEach((topic, config) -> responses.put(topic.name(), map(config, KafkaAdmin::values)));
+    return responses;
+  }
+
+  private static Map<String, String> values(Config config) {
+    Map<String, String> values = new HashMap<>();
+    config.entries().stream()
+        .filter(entry -> entry.value() != null)
+        .forEach(entry -> values.put(entry.name(), entry.value()));
+    return values;
+  }
+
+  /** The size of a partition's log on its leader. */
+  record LeaderSize(int leaderId, long sizeBytes) {}
+
+  /** Waits for the sizes of logs on their leaders. Partitions without a leader are omitted. */
+  AdminResults<TopicPartition, LeaderSize> awaitSizes(Set<TopicPartition> partitions)
+      throws InterruptedException {
+    Map<TopicPartition, Integer> leaders = awaitLeaders(partitions);
+    AdminResults<TopicPartition, LeaderSize> sizes =
+        new AdminResults<>(new HashMap<>(), new HashMap<>());
+    if (leaders.isEmpty()) {
+      return sizes;
+    }
+    DescribeLogDirsOptions options = new DescribeLogDirsOptions().timeoutMs(timeoutMs);
+    var responses =
+        admin.client().describeLogDirs(Set.copyOf(leaders.values()), options).descriptions();
+    var brokers = await(Maps.transformValues(responses, each -> map(each, Map::values)));
+    leaders.forEach(
+        (partition, leader) -> {
+          Optional.ofNullable(brokers.failures().get(leader))
+              .ifPresent(failure -> sizes.failures().put(partition, failure));
+          for (LogDirDescription directory : brokers.values().getOrDefault(leader, List.of())) {
+            var replica = directory.replicaInfos().get(toKafka(partition));
+            if (replica != null && !replica.isFuture()) {
+              sizes.values().put(partition, new LeaderSize(leader, replica.size()));
+            }
+          }
+        });
+    return sizes;
+  }
+
+  /** Waits longer than the admin client's own timeout, so that the client's error is reported. */
+  <K, V> AdminResults<K, V> await(Map<K, CompletableFuture<V>> responses)
+      throws InterruptedException {
+    return AdminResults.await(responses, Deadline.in(timeout().multipliedBy(2)));
+  }
+
   private <T> Map<String, CompletableFuture<T>> describe(
       Collection<String> topics, Function<TopicDescription, T> extractor) {
     if (topics.isEmpty()) {
       return Map.of();
     }
-    Map<String, CompletableFuture<T>> responses = new HashMap<>();
-    admin
-        .client()
-        .describeTopics(topics, new DescribeTopicsOptions().timeoutMs(timeoutMs))
-        .topicNameValues()
-        .forEach(
-            (topic, description) ->
-                responses.put(
-                    topic,
-                    description.toCompletionStage().thenApply(extractor).toCompletableFuture()));
-    return responses;
+    DescribeTopicsOptions options = new DescribeTopicsOptions().timeoutMs(timeoutMs);
+    var responses = admin.client().describeTopics(topics, options).topicNameValues();
+    return Map.copyOf(Maps.transformValues(responses, each -> map(each, extractor)));
+  }
+
+  private static <T, R> CompletableFuture<R> map(KafkaFuture<T> response, Function<T, R> mapper) {
+    return response.toCompletionStage().thenApply(mapper).toCompletableFuture();
   }
 
   private static Map<Integer, Integer> leaderIdsByPartition(TopicDescription topic) {
@@ -265,8 +358,8 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     return admin;
   }
 
-  PartitionAdminQueries partitionQueries() {
-    return new PartitionAdminQueries(admin, Duration.ofMillis(timeoutMs));
+  Duration timeout() {
+    return Duration.ofMillis(timeoutMs);
   }
 
   @Override
