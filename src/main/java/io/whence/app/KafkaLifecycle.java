@@ -154,7 +154,8 @@ final class KafkaLifecycle implements SourceLifecycle {
     removeSourceGauges =
         metrics.registerPartitionGauges(name, openedSource::hasMetadata, openedSource::health);
     removeDownloadGauges =
-        metrics.registerDownloadGauges(name, openedSource.statistics().orElseThrow()::lastDayBytes);
+        metrics.registerDownloadGauges(
+            name, openedSource.replication().statistics().orElseThrow()::lastDayBytes);
     openedSource
         .cluster()
         .ifPresent(

@@ -231,7 +231,7 @@ final class LogViews {
   private RemoteLog open(Key key, @Nullable LogBounds bounds) {
     TopicId id = reads.info(key.partition().topic()).topicId().orElseThrow();
     return rounds.open(
-        reads.source().brokers().orElseThrow(),
+        reads.source().replication().brokers().orElseThrow(),
         new Brokers.Target(key.partition(), id, key.isolation()),
         bounds);
   }
@@ -266,7 +266,8 @@ final class LogViews {
     topics.forEach(
         (topic, miss) -> {
           if (!miss.equals(reportedMisses.put(topic, miss))
-              && (miss.neededIndex() || reads.source().countMiss(topic, miss.fromMs()))) {
+              && (miss.neededIndex()
+                  || reads.source().indexing().countMiss(topic, miss.fromMs()))) {
             rounds.peers().requestIndex(reads.source(), topic, miss.fromMs());
           }
         });

@@ -75,6 +75,7 @@ public final class PartitionLookups {
       return Uni.createFrom().item(openWithCachedMetadata(source, options));
     }
     return source
+        .replication()
         .checkTopics(topics, check, options.brokerWait())
         .map(
             failures -> {
@@ -103,6 +104,7 @@ public final class PartitionLookups {
   public static Uni<Void> checkTopics(
       LogSource source, MetadataCheck check, Collection<String> topics, BrokerWait wait) {
     return source
+        .replication()
         .checkTopics(topics, check, wait)
         .invoke(
             failures -> {

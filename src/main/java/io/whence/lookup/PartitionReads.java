@@ -152,7 +152,7 @@ public final class PartitionReads {
           topics.computeIfAbsent(name, key -> new TopicReads(this, freshness, key, topics.size()));
       lastTopic = found;
       if (requestsIndexes) {
-        source.recordQuery(name, !usesBrokers());
+        source.indexing().recordQuery(name, !usesBrokers());
       }
     }
     return found;
@@ -170,7 +170,7 @@ public final class PartitionReads {
 
   /** Returns whether unindexed offsets can be read from the brokers. */
   boolean canFallBack() {
-    return usesBrokers() && source.brokers().isPresent();
+    return usesBrokers() && source.replication().brokers().isPresent();
   }
 
   /**
@@ -324,7 +324,7 @@ public final class PartitionReads {
     if (confirmation == null) {
       PartitionsByTopic partitions = new PartitionsByTopic();
       topics.values().forEach(topic -> topic.addDeferredTo(partitions));
-      confirmation = source.catchUp(partitions, wait).subscribeAsCompletionStage();
+      confirmation = source.replication().catchUp(partitions, wait).subscribeAsCompletionStage();
     }
     return confirmation;
   }

@@ -56,6 +56,6 @@ public interface PeerViews {
    * Requests that every node index a topic from the given time. See {@link LogSource#requestIndex}.
    */
   default void requestIndex(LogSource source, String topic, long fromMs) {
-    source.requestIndex(topic, fromMs);
+    source.indexing().requestIndex(topic, fromMs);
   }
 }

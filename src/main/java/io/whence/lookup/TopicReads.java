@@ -85,7 +85,7 @@ public final class TopicReads {
       return true;
     }
     if (ageMs > limitMs / 2) {
-      request.source().checkTopicSoon(name);
+      request.source().replication().checkTopicSoon(name);
     }
     return false;
   }

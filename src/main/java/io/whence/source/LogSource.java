@@ -11,14 +11,11 @@ import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.remote.Brokers;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * A named set of topics and their logs. A source is either a Kafka cluster that Whence replicates,
@@ -58,35 +55,22 @@ public interface LogSource {
     return Optional.empty();
   }
 
+  /** Returns the connection to Kafka, or {@link Replication#NONE} if the logs are not replicas. */
+  default Replication replication() {
+    return Replication.NONE;
+  }
+
   /**
-   * Blocks until a topic change is visible to this node's lookups, or until the timeout expires.
+   * Returns the control of partial indexes, or {@link Indexing#NONE} if all records are indexed.
    */
-  default void awaitChange(TopicChange change, Duration timeout) {}
+  default Indexing indexing() {
+    return Indexing.NONE;
+  }
 
   /** Returns all topics, sorted by name. */
   List<TopicInfo> topics();
 
   TopicInfo topic(String topic);
-
-  /**
-   * Refreshes the metadata used by {@link #topic} and {@link #logs} if the metadata is older than
-   * {@code check} allows, and completes after the refresh. Call this method only through {@code
-   * PartitionLookups}. It does not block.
-   *
-   * @return the topics whose check failed, with the reason
-   */
-  default Uni<Map<String, WhenceException>> checkTopics(
-      Collection<String> topics, MetadataCheck check, BrokerWait wait) {
-    return Uni.createFrom().item(Map.of());
-  }
-
-  /**
-   * Emits the names of Kafka's current topics, to be passed to {@link #checkTopics}. Must be called
-   * on a worker thread.
-   */
-  default Uni<List<String>> listTopicNames(BrokerWait wait) {
-    return Uni.createFrom().item(List.of());
-  }
 
   /**
    * Emits the configuration of existing topics, keyed by Kafka's setting names. A topic's map is
@@ -106,9 +90,6 @@ public interface LogSource {
     }
     return Uni.createFrom().item(configs);
   }
-
-  /** Starts checking a topic's metadata in the background. It does not block. */
-  default void checkTopicSoon(String topic) {}
 
   /** Returns the logs of a topic. Takes no lock. */
   PartitionLogs logs(String topic);
@@ -158,73 +139,6 @@ public interface LogSource {
   }
 
   /**
-   * Starts or extends a topic's index, if this source indexes topics only when they are queried (on
-   * demand). It is cheap, idempotent and never blocks.
-   *
-   * @param fromMs the earliest time queried, or {@link Long#MAX_VALUE} to index only new records
-   */
-  default void requestIndex(String topic, long fromMs) {}
-
-  /**
-   * Records that a client queried a topic, which keeps the topic's on-demand index from expiring.
-   * If the query must not be served by the brokers ({@code localOnly}) and {@link #countMiss} was
-   * called for the topic earlier, this method also starts indexing the topic. Never blocks.
-   */
-  default void recordQuery(String topic, boolean localOnly) {}
-
-  /**
-   * Counts a request that the brokers served because the index did not cover the queried time.
-   * Never blocks.
-   *
-   * @return whether there have been enough such requests to justify {@link #requestIndex}
-   */
-  default boolean countMiss(String topic, long fromMs) {
-    return true;
-  }
-
-  /**
-   * Returns the interface for managing on-demand indexes; empty unless the source is configured
-   * with {@code start=on-demand}.
-   */
-  default Optional<OnDemandIndex> onDemandIndex() {
-    return Optional.empty();
-  }
-
-  default Optional<KafkaStatistics> statistics() {
-    return Optional.empty();
-  }
-
-  /**
-   * Returns whether {@link #requestIndex} and {@link #watch} extend the index back to this time.
-   */
-  default boolean indexesOnDemand(long fromMs) {
-    return false;
-  }
-
-  /**
-   * Returns whether a requested backfill cannot proceed. A backfill downloads older records to
-   * extend the index. Listeners registered with {@link #watch} are notified when this becomes true.
-   */
-  default boolean isBackfillBlocked(TopicPartition partition) {
-    return false;
-  }
-
-  /**
-   * Returns the state of a partition's index; empty if this node does not replicate the partition.
-   */
-  default Optional<IndexProgress> indexProgress(TopicPartition partition) {
-    return Optional.empty();
-  }
-
-  /**
-   * Returns the progress of the local replicas of the topics that match the filter. The list is
-   * empty unless {@link #isFollower} returns true.
-   */
-  default List<ReplicaProgress> replicas(Predicate<String> topicFilter) {
-    return List.of();
-  }
-
-  /**
    * Returns the Whence cluster whose nodes share this source; empty if the source is not shared
    * with other nodes.
    */
@@ -235,25 +149,6 @@ public interface LogSource {
   /** Returns whether the logs are replicas, which may lag their leaders. */
   default boolean isFollower() {
     return false;
-  }
-
-  /**
-   * Completes once the replicas contain all records that their leaders had when this method was
-   * called. Call this method only through {@code PartitionLookups}. It does not block.
-   *
-   * @return the partitions that did not catch up, with the reason
-   */
-  default Uni<Map<TopicPartition, WhenceException>> catchUp(
-      Collection<TopicPartition> partitions, BrokerWait wait) {
-    return Uni.createFrom().item(Map.of());
-  }
-
-  /**
-   * Returns the client that reads unindexed offsets. Call this method only through {@code
-   * PartitionLookups}.
-   */
-  default Optional<Brokers> brokers() {
-    return Optional.empty();
   }
 
   /**

@@ -9,6 +9,7 @@ import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
+import io.whence.source.Indexing;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceKind;
@@ -29,7 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /** An embedded source that reports each snapshot to a callback. Thread-safe. */
-public final class ProbedSource implements LogSource, AutoCloseable {
+public final class ProbedSource implements LogSource, Indexing, AutoCloseable {
   private volatile boolean unindexed;
   private volatile boolean backfillBlocked;
   private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
@@ -190,5 +191,10 @@ public final class ProbedSource implements LogSource, AutoCloseable {
   @Override
   public boolean isBackfillBlocked(TopicPartition partition) {
     return backfillBlocked;
+  }
+
+  @Override
+  public Indexing indexing() {
+    return this;
   }
 }

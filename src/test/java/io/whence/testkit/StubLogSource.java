@@ -1,8 +1,10 @@
 package io.whence.testkit;
 
 import io.whence.log.LogSnapshot;
+import io.whence.source.Indexing;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
+import io.whence.source.Replication;
 import io.whence.source.SourceKind;
 import io.whence.source.TopicInfo;
 import java.util.List;
@@ -10,7 +12,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /** A source whose logs a test supplies. It is always ready and has no warnings. */
-public abstract class StubLogSource implements LogSource {
+public abstract class StubLogSource implements LogSource, Replication, Indexing {
   private final String name;
 
   protected StubLogSource(String name) {
@@ -64,5 +66,15 @@ public abstract class StubLogSource implements LogSource {
   @Override
   public long stalenessMs() {
     return 0;
+  }
+
+  @Override
+  public Replication replication() {
+    return this;
+  }
+
+  @Override
+  public Indexing indexing() {
+    return this;
   }
 }

@@ -12,31 +12,21 @@ import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
-import io.whence.model.WhenceException;
-import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
-import io.whence.source.IndexProgress;
-import io.whence.source.KafkaStatistics;
+import io.whence.source.Indexing;
 import io.whence.source.LogSource;
-import io.whence.source.MetadataCheck;
-import io.whence.source.OnDemandIndex;
 import io.whence.source.PartitionLogs;
-import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
-import io.whence.source.ReplicaProgress;
+import io.whence.source.Replication;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceKind;
 import io.whence.source.SourceWriter;
-import io.whence.source.TopicChange;
 import io.whence.source.TopicInfo;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Restricts a source to the topics that one call may access. It must override every method,
@@ -46,10 +36,14 @@ import java.util.function.Predicate;
 final class SourceView implements LogSource {
   private final LogSource source;
   private final CallAccess access;
+  private final Replication replication;
+  private final Indexing indexing;
 
   SourceView(LogSource source, CallAccess access) {
     this.source = source;
     this.access = access;
+    this.replication = new ReplicationView(source.name(), source.replication(), access);
+    this.indexing = new IndexingView(source.name(), source.indexing(), access);
   }
 
   @Override
@@ -78,12 +72,6 @@ final class SourceView implements LogSource {
   }
 
   @Override
-  public List<ReplicaProgress> replicas(Predicate<String> selected) {
-    return source.replicas(
-        selected.and(topic -> access.allows(Permission.LOOKUP, resource(topic))));
-  }
-
-  @Override
   public Optional<Cluster> cluster() {
     return source.cluster();
   }
@@ -106,19 +94,19 @@ final class SourceView implements LogSource {
     return source.writer().map(writer -> new WriterView(source, writer, access));
   }
 
-  /**
-   * No permission check is needed, because the write that caused the change was already authorized.
-   */
   @Override
-  public void awaitChange(TopicChange change, Duration timeout) {
-    source.awaitChange(change, timeout);
+  public Replication replication() {
+    return replication;
+  }
+
+  @Override
+  public Indexing indexing() {
+    return indexing;
   }
 
   @Override
   public List<TopicInfo> topics() {
-    return source.topics().stream()
-        .filter(topic -> access.allows(Permission.LOOKUP, resource(topic.name())))
-        .toList();
+    return source.topics().stream().filter(topic -> isVisible(topic.name())).toList();
   }
 
   @Override
@@ -127,34 +115,10 @@ final class SourceView implements LogSource {
     return source.topic(topic);
   }
 
-  /**
-   * Checks the metadata of the given topics. Topics that the caller may not see are skipped,
-   * because any later attempt to read them is denied.
-   */
-  @Override
-  public Uni<Map<String, WhenceException>> checkTopics(
-      Collection<String> topics, MetadataCheck check, BrokerWait wait) {
-    return source.checkTopics(topics.stream().filter(this::isVisible).toList(), check, wait);
-  }
-
-  @Override
-  public Uni<List<String>> listTopicNames(BrokerWait wait) {
-    return source
-        .listTopicNames(wait)
-        .map(names -> names.stream().filter(this::isVisible).toList());
-  }
-
   @Override
   public Uni<Map<String, Map<String, String>>> topicConfigs(
       Collection<String> topics, BrokerWait wait) {
     return source.topicConfigs(topics.stream().filter(this::isVisible).toList(), wait);
-  }
-
-  @Override
-  public void checkTopicSoon(String topic) {
-    if (isVisible(topic)) {
-      source.checkTopicSoon(topic);
-    }
   }
 
   private boolean isVisible(String topic) {
@@ -193,85 +157,10 @@ final class SourceView implements LogSource {
   }
 
   @Override
-  public Uni<Map<TopicPartition, WhenceException>> catchUp(
-      Collection<TopicPartition> partitions, BrokerWait wait) {
-    Map<TopicPartition, WhenceException> failures = new HashMap<>();
-    PartitionsByTopic allowed = new PartitionsByTopic();
-    PartitionsByTopic.of(partitions)
-        .forEachTopic(
-            (topic, partitionIds) -> {
-              WhenceException denial = access.check(Permission.LOOKUP, resource(topic));
-              if (denial == null) {
-                allowed.put(topic, partitionIds);
-              } else {
-                for (int partitionId : partitionIds) {
-                  failures.put(new TopicPartition(topic, partitionId), denial);
-                }
-              }
-            });
-    return source.catchUp(allowed, wait).invoke(failures::putAll).replaceWith(failures);
-  }
-
-  /**
-   * No permission check is needed, because every broker request requires a topic ID, which callers
-   * obtain from {@link #topic} after its permission check.
-   */
-  @Override
-  public Optional<Brokers> brokers() {
-    return source.brokers();
-  }
-
-  @Override
   public PartitionLogs logsForDescribe(
       String topic, List<Integer> partitions, Cancellation cancellation) {
     require(topic);
     return source.logsForDescribe(topic, partitions, cancellation);
-  }
-
-  @Override
-  public void requestIndex(String topic, long fromMs) {
-    if (access.allows(Permission.LOOKUP, resource(topic))) {
-      source.requestIndex(topic, fromMs);
-    }
-  }
-
-  @Override
-  public void recordQuery(String topic, boolean localOnly) {
-    if (source.onDemandIndex().isPresent() && isVisible(topic)) {
-      source.recordQuery(topic, localOnly);
-    }
-  }
-
-  @Override
-  public boolean countMiss(String topic, long fromMs) {
-    return isVisible(topic) && source.countMiss(topic, fromMs);
-  }
-
-  @Override
-  public Optional<OnDemandIndex> onDemandIndex() {
-    return source.onDemandIndex().map(index -> new IndexView(name(), index, access));
-  }
-
-  @Override
-  public Optional<KafkaStatistics> statistics() {
-    return source.statistics().map(statistics -> new StatisticsView(name(), statistics, access));
-  }
-
-  @Override
-  public boolean indexesOnDemand(long fromMs) {
-    return source.indexesOnDemand(fromMs);
-  }
-
-  @Override
-  public boolean isBackfillBlocked(TopicPartition partition) {
-    require(partition.topic());
-    return source.isBackfillBlocked(partition);
-  }
-
-  @Override
-  public Optional<IndexProgress> indexProgress(TopicPartition partition) {
-    require(partition.topic());
-    return source.indexProgress(partition);
   }
 
   @Override

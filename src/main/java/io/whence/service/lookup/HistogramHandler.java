@@ -66,7 +66,7 @@ public final class HistogramHandler {
     // records. It keeps an existing index from expiring, but never creates a new one.
     if (request.getLocalOnly()) {
       options = options.withoutIndexRequests();
-      scope.source(request.getSource()).recordQuery(request.getTopic(), false);
+      scope.source(request.getSource()).indexing().recordQuery(request.getTopic(), false);
     }
     return PartitionLookups.open(
             scope.source(request.getSource()),

@@ -104,7 +104,10 @@ public final class Peers implements AutoCloseable {
                   source.name(),
                   (int) currentPeers.stream().filter(peer -> !peer.isAvailable()).count());
               currentPeers.forEach(Peer::ping);
-              source.onDemandIndex().ifPresent(index -> sendNotices(index, currentPeers));
+              source
+                  .indexing()
+                  .onDemandIndex()
+                  .ifPresent(index -> sendNotices(index, currentPeers));
             });
   }
 
@@ -114,7 +117,7 @@ public final class Peers implements AutoCloseable {
    * The caller must be authorized for the topic.
    */
   public void requestIndex(LogSource source, String topic, long fromMs) {
-    source.requestIndex(topic, fromMs);
+    source.indexing().requestIndex(topic, fromMs);
     Optional<Cluster> cluster = cluster(source);
     List<String> key = List.of(source.name(), topic);
     Long sentFromMs = recentIndexRequests.getIfPresent(key);
@@ -159,9 +162,9 @@ public final class Peers implements AutoCloseable {
       OnDemandIndex.Notice notice =
           new OnDemandIndex.Notice(
               request.getTopic(), request.getFromMs(), !request.getPrimeOnly());
-      source.onDemandIndex().ifPresent(index -> index.receive(notice));
+      source.indexing().onDemandIndex().ifPresent(index -> index.receive(notice));
     } else {
-      source.requestIndex(request.getTopic(), request.getFromMs());
+      source.indexing().requestIndex(request.getTopic(), request.getFromMs());
     }
     return Empty.getDefaultInstance();
   }

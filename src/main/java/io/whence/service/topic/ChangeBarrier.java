@@ -75,7 +75,7 @@ public record ChangeBarrier<Q extends Message>(
                         .handle((response, failure) -> true))
             .toArray(CompletableFuture<?>[]::new);
     try (KafkaWait unused = beginWait()) {
-      source.awaitChange(decode.apply(change), MAX_WAIT);
+      source.replication().awaitChange(decode.apply(change), MAX_WAIT);
       CompletableFuture.allOf(peerResponses).join();
     }
   }

@@ -110,7 +110,7 @@ final class ClusterTopicDescriber {
   private DescribeTopicResponse buildResponse(
       Function<List<Integer>, DescribeTopicResponse> describeLocally) {
     Set<Integer> localPartitions =
-        source.replicas(topic.name()::equals).stream()
+        source.replication().replicas(topic.name()::equals).stream()
             .map(replica -> replica.partition().partition())
             .collect(Collectors.toSet());
     DescribeTopicResponse localResponse =

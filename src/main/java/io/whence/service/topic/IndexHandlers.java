@@ -109,6 +109,7 @@ public final class IndexHandlers {
 
   private static OnDemandIndex index(LogSource source) {
     return source
+        .indexing()
         .onDemandIndex()
         .orElseThrow(
             () ->

@@ -104,7 +104,7 @@ public final class ListNodesHandler {
 
   private static NodeDescription.Builder state(LogSource source) {
     SourceHealth health = source.health();
-    List<ReplicaProgress> replicas = source.replicas(topic -> true);
+    List<ReplicaProgress> replicas = source.replication().replicas(topic -> true);
     int warmingCount = (int) replicas.stream().filter(ReplicaProgress::isWarming).count();
     // A source that does not replicate from Kafka has no replicas, so count its partitions instead.
     boolean ownsLogs = !source.isFollower() && source.isReady();

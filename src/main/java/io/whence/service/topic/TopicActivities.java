@@ -25,6 +25,7 @@ final class TopicActivities {
   /** Emits the activity by topic name, omitting the topics for which it is unknown. */
   static Uni<Map<String, TopicActivity>> of(LogSource source, CallScope scope) {
     return source
+        .replication()
         .statistics()
         .map(statistics -> statistics.activity(scope.brokerWait()))
         .orElseGet(() -> Uni.createFrom().item(fromLogs(source, scope)));

@@ -104,6 +104,7 @@ public final class TopicDescriptions {
     Map<Integer, ReplicaProgress> replicas = new HashMap<>();
     if (source.cluster().isPresent()) {
       source
+          .replication()
           .replicas(topic.name()::equals)
           .forEach(replica -> replicas.put(replica.partition().partition(), replica));
     }
@@ -122,7 +123,7 @@ public final class TopicDescriptions {
       // Read the index progress before taking the log snapshot. Otherwise, the response could
       // report a backfill (the download of older offsets) as finished, but omit the offsets that
       // the backfill added.
-      Optional<IndexProgress> progress = source.indexProgress(partition);
+      Optional<IndexProgress> progress = source.indexing().indexProgress(partition);
       PartitionDescription.Builder description =
           descriptions
               .computeIfAbsent(

@@ -35,7 +35,7 @@ public final class TopicEstimates {
 
   private static Uni<?> addIndexState(
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
-    Optional<OnDemandIndex> index = scope.source(request.getSource()).onDemandIndex();
+    Optional<OnDemandIndex> index = scope.source(request.getSource()).indexing().onDemandIndex();
     index.ifPresent(
         onDemandIndex ->
             response.setIndex(IndexHandlers.describe(onDemandIndex.state(request.getTopic()))));
@@ -81,7 +81,7 @@ public final class TopicEstimates {
   private static Uni<?> addTimeRange(
       DescribeTopicRequest request, DescribeTopicResponse.Builder response, CallScope scope) {
     LogSource source = scope.source(request.getSource());
-    Optional<KafkaStatistics> statistics = source.statistics();
+    Optional<KafkaStatistics> statistics = source.replication().statistics();
     // The time range comes from ListOffsets, which returns record timestamps. Omit the range if the
     // source indexes event times (times read from a record's key, value or header), because the two
     // kinds of time are not comparable.

@@ -116,6 +116,7 @@ public final class TopicHandlers {
       return Uni.createFrom().voidItem();
     }
     return source
+        .replication()
         .listTopicNames(scope.brokerWait())
         .chain(
             names ->
@@ -148,6 +149,7 @@ public final class TopicHandlers {
               for (TopicInfo topic : source.topics()) {
                 TopicSummary.Builder summary = summary(source, topic).toBuilder();
                 source
+                    .replication()
                     .statistics()
                     .ifPresent(
                         statistics -> summary.setIndexed(statistics.isIndexed(topic.name())));
@@ -161,7 +163,7 @@ public final class TopicHandlers {
   }
 
   private static List<DownloadVolume> downloadVolumes(LogSource source) {
-    return source.statistics().stream()
+    return source.replication().statistics().stream()
         .flatMap(statistics -> statistics.lastDayBytes().entrySet().stream())
         .map(
             bytes ->
@@ -190,7 +192,7 @@ public final class TopicHandlers {
         .setReady(ready)
         .setEventTime(source.eventTime().map(setting -> setting.spec().toString()).orElse(""))
         .setHasSchemaRegistry(scope.decoder(source).isPresent())
-        .setIndexesOnDemand(source.onDemandIndex().isPresent())
+        .setIndexesOnDemand(source.indexing().onDemandIndex().isPresent())
         .addAllDownloads(downloadVolumes(source))
         .addAllWarnings(source.warnings())
         .addAllWarnings(scope.groupWarnings(source))

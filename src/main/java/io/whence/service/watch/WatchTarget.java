@@ -108,8 +108,8 @@ final class WatchTarget {
       // NOT_FOLLOWED means that the requested data is not replicated on this node.
       boolean willBeIndexed =
           e.reason() == ErrorReason.NOT_FOLLOWED
-              && source.indexesOnDemand(lookup.timestampMs())
-              && !source.isBackfillBlocked(partition);
+              && source.indexing().indexesOnDemand(lookup.timestampMs())
+              && !source.indexing().isBackfillBlocked(partition);
       if (willBeIndexed || (source.isFollower() && e.reason().isRetriable())) {
         return Optional.empty();
       }
@@ -124,10 +124,10 @@ final class WatchTarget {
    */
   private boolean isSearchable(LogSource source, LogSnapshot log) {
     UnreplicatedPrefix prefix = log.unreplicatedPrefix();
-    if (prefix == null || source.isBackfillBlocked(partition)) {
+    if (prefix == null || source.indexing().isBackfillBlocked(partition)) {
       return true; // The search fails if it needs unreplicated records.
     }
-    if (source.indexesOnDemand(lookup.timestampMs())) {
+    if (source.indexing().indexesOnDemand(lookup.timestampMs())) {
       return !prefix.mayContainAtOrAfter(lookup.timestampMs());
     }
     return prefix.timestampBoundMs() < Long.MAX_VALUE;

@@ -64,7 +64,14 @@ class AccessCheckingViewsTest {
           new AuditLog(lines::add, Runnable::run, () -> 0));
 
   @ParameterizedTest
-  @ValueSource(classes = {SourceView.class, WriterView.class, GroupOffsetsView.class})
+  @ValueSource(
+      classes = {
+        SourceView.class,
+        ReplicationView.class,
+        IndexingView.class,
+        WriterView.class,
+        GroupOffsetsView.class
+      })
   void accessCheckingView_overridesEveryInterfaceMethod(Class<?> view) {
     assertThat(view.getMethods())
         .filteredOn(method -> method.getDeclaringClass().isInterface())

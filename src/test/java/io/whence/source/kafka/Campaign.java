@@ -171,6 +171,7 @@ final class Campaign implements AutoCloseable {
     long stableEnd = stableEnd(partition);
     for (WhenceException failure :
         rig.source()
+            .replication()
             .catchUp(List.of(partition), BrokerWaits.inline(Cancellation.NONE))
             .await()
             .indefinitely()
@@ -332,6 +333,7 @@ final class Campaign implements AutoCloseable {
                   .isInstanceOfSatisfying(WhenceException.class, Campaign::assertUnavailable);
               assertThat(
                       rig.source()
+                          .replication()
                           .catchUp(
                               List.of(served, unreachable), BrokerWaits.inline(Cancellation.NONE))
                           .await()

@@ -180,7 +180,7 @@ class IndexCoverageIT {
   }
 
   private IndexProgress progress() {
-    return source.indexProgress(partition).orElseThrow();
+    return source.indexing().indexProgress(partition).orElseThrow();
   }
 
   private void awaitIndexFrom(long offset) {
@@ -202,6 +202,7 @@ class IndexCoverageIT {
     assertThatThrownBy(() -> source.snapshot(partition)).hasMessageContaining("is not indexed");
     assertThat(
             source
+                .replication()
                 .catchUp(List.of(partition), BrokerWaits.inline(Cancellation.NONE))
                 .await()
                 .indefinitely()
@@ -228,7 +229,7 @@ class IndexCoverageIT {
   void indexingDisabled_ignoresIndexRequestsAndCreatesNoFiles() throws IOException {
     create("delete");
     restart(new StartPoint.Never(), IndexLimits.DEFAULT);
-    source.requestIndex(topic, 0);
+    source.indexing().requestIndex(topic, 0);
     await().atMost(LIMIT).until(() -> refreshes.get() > 2);
     assertUnindexed();
     assertThat(directory()).doesNotExist();
@@ -242,7 +243,7 @@ class IndexCoverageIT {
     TimeBuckets buckets = new TimeBuckets(timeOf(0), nowMs, 100 * HOUR_MS);
     assertThat(histogram(buckets).unindexedBuckets()).isEqualTo(3);
 
-    source.requestIndex(topic, timeOf(100));
+    source.indexing().requestIndex(topic, timeOf(100));
     awaitIndexFrom(100);
     await().atMost(LIMIT).until(() -> histogram(buckets).unindexedBuckets() == 1);
     assertThat(histogram(buckets).origin()).isEqualTo(Origin.MEMORY);
@@ -267,9 +268,9 @@ class IndexCoverageIT {
     restart(new StartPoint.OnDemand(), minimalBandwidth());
     assertUnindexed();
     assertThat(directory()).isDirectoryNotContaining(Files::isDirectory);
-    source.requestIndex(topic, Long.MAX_VALUE);
+    source.indexing().requestIndex(topic, Long.MAX_VALUE);
     awaitIndexFrom(RECORDS);
-    source.requestIndex(topic, timeOf(200));
+    source.indexing().requestIndex(topic, timeOf(200));
     await().atMost(LIMIT).until(() -> progress().remainingMs().isPresent());
     assertThat(progress().fetchedOffsets() + progress().remainingOffsets()).isEqualTo(100);
     send(0, nowMs, 1);
@@ -313,7 +314,7 @@ class IndexCoverageIT {
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
     await().atMost(LIMIT).until(source::isReady);
     assertUnindexed();
-    source.requestIndex(topic, 0);
+    source.indexing().requestIndex(topic, 0);
     awaitIndexFrom(0);
     assertThat(fetchedBytes).as("the old replica is reused").hasValue(0);
   }
@@ -412,19 +413,19 @@ class IndexCoverageIT {
     producer.flush();
     IndexLimits limits = retention(Duration.ofHours(10));
     restart(new StartPoint.OnDemand(), limits);
-    source.requestIndex(topic, 0);
+    source.indexing().requestIndex(topic, 0);
     awaitIndexFrom(290);
     appendAndAwait(nowMs);
     Files.setLastModifiedTime(
         source.snapshot(partition).segment(0).file().path(), FileTime.fromMillis(timeOf(0)));
     for (int i = 0; i < 2; i++) {
       restart(new StartPoint.OnDemand(), limits);
-      await().atMost(LIMIT).until(() -> source.isBackfillBlocked(partition));
+      await().atMost(LIMIT).until(() -> source.indexing().isBackfillBlocked(partition));
       awaitIndexFrom(RECORDS + 1);
       assertThat(fetchedBytes).hasValue(0);
     }
     restart(new StartPoint.OnDemand(), retention(Duration.ofHours(20)));
     awaitIndexFrom(280);
-    assertThat(source.isBackfillBlocked(partition)).isFalse();
+    assertThat(source.indexing().isBackfillBlocked(partition)).isFalse();
   }
 }

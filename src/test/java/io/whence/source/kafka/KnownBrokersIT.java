@@ -52,7 +52,7 @@ class KnownBrokersIT {
 
         TopicPartition partition = new TopicPartition("t", 0);
         IsolationLevel isolation = IsolationLevel.READ_UNCOMMITTED;
-        Brokers leaders = source.brokers().orElseThrow();
+        Brokers leaders = source.replication().brokers().orElseThrow();
         var target = new Brokers.Target(partition, source.topic("t").id(), isolation);
         var end = leaders.listOffset(target, Brokers.LATEST, LIMIT);
         leaders.flush();

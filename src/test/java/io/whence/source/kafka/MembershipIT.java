@@ -326,7 +326,7 @@ class MembershipIT {
     join("a");
     awaitWarm();
     assertThat(hosted("a")).isEmpty();
-    source("a").requestIndex(topic, 0);
+    source("a").indexing().requestIndex(topic, 0);
     awaitPlaced(PARTITIONS);
 
     join("b");

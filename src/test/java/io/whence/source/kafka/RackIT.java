@@ -65,7 +65,7 @@ class RackIT {
       KafkaTopics.create(admin, new NewTopic("orders", Map.of(0, List.of(2, 3))));
       write(cluster);
       await().atMost(LIMIT).ignoreExceptions().until(() -> source.topics().size() == 1);
-      source.requestIndex("orders", 0);
+      source.indexing().requestIndex("orders", 0);
       await()
           .atMost(LIMIT)
           .ignoreExceptions()
@@ -73,6 +73,7 @@ class RackIT {
       write(cluster);
       assertThat(
               source
+                  .replication()
                   .catchUp(List.of(PARTITION), BrokerWaits.inline(Cancellation.NONE))
                   .await()
                   .indefinitely())
