@@ -154,10 +154,7 @@ final class KafkaComponents {
   private KafkaTopicCache newTopicCache() {
     return new KafkaTopicCache(
         name,
-        options.directory(),
-        environment(),
-        this::createReplica,
-        resolver,
+        new ReplicaStore(name, options.directory(), environment(), this::createReplica, resolver),
         indexDemand::partitionCount);
   }
 

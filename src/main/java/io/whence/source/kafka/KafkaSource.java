@@ -47,7 +47,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * "follow" a partition means to replicate it. Thread-safe.
  */
 public final class KafkaSource implements LogSource, PreloadSource, AutoCloseable {
-
   /**
    * The maximum number of warnings to report. An unreachable cluster causes one warning per
    * partition.
@@ -55,6 +54,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private static final int MAX_WARNINGS = 20;
 
   private static final Duration MAX_CONFIG_WAIT = Duration.ofSeconds(2);
+
   private final KafkaComponents components;
   private final Replication replication;
   private final Indexing indexing;

@@ -2,25 +2,15 @@ package io.whence.source.kafka;
 
 import com.google.common.cache.CacheBuilder;
 import io.whence.cluster.Role;
-import io.whence.kafka.BackgroundTask;
-import io.whence.kafka.Deadline;
 import io.whence.log.file.StorageFailures;
-import io.whence.log.follower.FollowedLog;
-import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
-import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
-import io.whence.source.kafka.replica.Follower;
-import io.whence.source.kafka.replica.ReplicaDirectories;
 import io.whence.source.kafka.replica.TopicStatus;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,22 +18,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that a source serves and their local replicas, kept consistent with Kafka's metadata.
- * Directories are named by topic ID, so a recreated topic never mixes with its predecessor. Changes
- * are synchronized, and readers take no lock.
+ * Changes are synchronized, and readers take no lock.
  *
  * <p>A <em>listing</em> is the list of all topics, which is requested from Kafka periodically. A
  * replica is <em>released</em> when its partition moves to another Whence node or its index is
@@ -59,7 +45,6 @@ final class KafkaTopicCache implements Indexer.Topics {
 
   private static final String OPEN = "open the local replica";
   private static final String DELETE = "delete the local replica";
-  private static final int CLOSING_THREADS = 8;
 
   /**
    * How long the old ID of a deleted or recreated topic is ignored in metadata responses. Brokers
@@ -68,13 +53,8 @@ final class KafkaTopicCache implements Indexer.Topics {
    */
   private static final Duration RETIRED_ID_TTL = Duration.ofMinutes(2);
 
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-
   private final String source;
-  private final Path directory;
-  private final LogEnvironment environment;
-  private final ReplicaFactory replicaFactory;
-  private final Follower follower;
+  private final ReplicaStore store;
   private final Map<String, Integer> absenceCounts = new TreeMap<>();
   private final ToIntBiFunction<String, TopicId> indexedPartitionCount;
 
@@ -100,30 +80,16 @@ final class KafkaTopicCache implements Indexer.Topics {
     Role of(TopicId topic, int partition);
   }
 
-  /** Wraps an opened log in a replica. */
-  @FunctionalInterface
-  interface ReplicaFactory {
-    FollowedPartition create(TopicId id, FollowedLog log);
-  }
-
   /**
    * @param indexedPartitionCount returns how many of a topic's partitions are indexed. A result of
    *     n means that partitions 0 to n - 1 need replicas.
    */
   KafkaTopicCache(
-      String source,
-      Path directory,
-      LogEnvironment environment,
-      ReplicaFactory replicaFactory,
-      Follower follower,
-      ToIntBiFunction<String, TopicId> indexedPartitionCount) {
+      String source, ReplicaStore store, ToIntBiFunction<String, TopicId> indexedPartitionCount) {
     this.indexedPartitionCount = indexedPartitionCount;
     this.source = source;
-    this.directory = directory;
-    this.environment = environment;
-    this.replicaFactory = replicaFactory;
-    this.follower = follower;
-    this.released = new ReleasedReplicas(follower);
+    this.store = store;
+    this.released = store.released();
   }
 
   @Override
@@ -150,11 +116,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     if (find(name).filter(topic -> topic.id().equals(id) && topic.isIndexed()).isPresent()) {
       return; // A rebalance has caused the topic to be indexed again, so keep its files.
     }
-    released.closeTopic(id);
-    for (int number : ReplicaDirectories.storedPartitions(directory, id, name)) {
-      ReplicaDirectories.delete(directory, id, new TopicPartition(name, number));
-    }
-    ReplicaDirectories.delete(directory, id);
+    store.deleteIndex(name, id);
   }
 
   @Override
@@ -201,15 +163,10 @@ final class KafkaTopicCache implements Indexer.Topics {
   synchronized void deleteUnassigned(BooleanSupplier isShuttingDown) throws IOException {
     FirstFailure deleteFailures = new FirstFailure();
     for (FollowedTopic topic : topics.values()) {
-      for (int number : ReplicaDirectories.storedPartitions(directory, topic.id(), topic.name())) {
-        TopicPartition partition = new TopicPartition(topic.name(), number);
-        boolean isOpen = topic.hasReplica(number) || released.find(partition).isPresent();
-        if (!isOpen
-            && roles.of(topic.id(), number) == Role.NONE
-            && !isShuttingDown.getAsBoolean()) {
-          deleteFailures.run(() -> ReplicaDirectories.delete(directory, topic.id(), partition));
-        }
-      }
+      store.deleteClosed(
+          topic,
+          number -> roles.of(topic.id(), number) == Role.NONE && !isShuttingDown.getAsBoolean(),
+          deleteFailures);
     }
     deleteFailures.throwIfAny();
   }
@@ -253,7 +210,7 @@ final class KafkaTopicCache implements Indexer.Topics {
       if (!listing.containsKey(topic.name()) && recordAbsence(topic.name())) {
         publish(topic.name(), null);
         runAndRecordFailure(
-            newFailures, topic.name(), topic.id(), DELETE, () -> stopReplication(topic));
+            newFailures, topic.name(), topic.id(), DELETE, () -> store.stopReplication(topic));
       }
     }
     listing.forEach((name, metadata) -> update(newFailures, name, metadata, isShuttingDown));
@@ -292,7 +249,7 @@ final class KafkaTopicCache implements Indexer.Topics {
       topic.status().invalidate(topic.topicDeletedError(), System.nanoTime());
       publish(name, null);
       Map<String, WhenceException> topicFailures = new TreeMap<>(failures);
-      runAndRecordFailure(topicFailures, name, id, DELETE, () -> delete(topic));
+      runAndRecordFailure(topicFailures, name, id, DELETE, () -> store.delete(topic));
       failures = Collections.unmodifiableMap(topicFailures);
     }
   }
@@ -324,7 +281,7 @@ final class KafkaTopicCache implements Indexer.Topics {
       if (topicFailures.containsKey(name)) {
         publish(name, null);
       }
-      runAndRecordFailure(topicFailures, name, old.id(), DELETE, () -> delete(old));
+      runAndRecordFailure(topicFailures, name, old.id(), DELETE, () -> store.delete(old));
     }
   }
 
@@ -339,9 +296,8 @@ final class KafkaTopicCache implements Indexer.Topics {
     } catch (WhenceException e) {
       topicFailures.putIfAbsent(topic, e);
     } catch (IOException | RuntimeException e) {
-      Path path = directory.resolve(id.toString());
       topicFailures.putIfAbsent(
-          topic, StorageFailures.of(e, action + " (topic '" + topic + "')", path));
+          topic, StorageFailures.of(e, action + " (topic '" + topic + "')", store.path(id)));
     }
   }
 
@@ -397,7 +353,7 @@ final class KafkaTopicCache implements Indexer.Topics {
         .forEach(
             added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
     hosted.addAll(
-        openAndStartReplication(
+        store.openAndStartReplication(
             missing, metadata.id(), recreated ? previous.partitions() : List.of(), isShuttingDown));
     hosted.forEach(released::remove);
     dropped.forEach(released::add);
@@ -419,107 +375,8 @@ final class KafkaTopicCache implements Indexer.Topics {
     return role == Role.OWNER || (role == Role.STANDBY && replica.isCaughtUp());
   }
 
-  /**
-   * Opens a replica for each partition and starts fetching. If any replica fails to open, the
-   * replicas opened so far are closed again.
-   */
-  private List<FollowedPartition> openAndStartReplication(
-      List<TopicPartition> partitions,
-      TopicId id,
-      List<FollowedPartition> replaced,
-      BooleanSupplier isShuttingDown)
-      throws IOException {
-    List<FollowedPartition> added = new ArrayList<>();
-    try {
-      for (TopicPartition partition : partitions) {
-        if (isShuttingDown.getAsBoolean()) {
-          throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
-        }
-        added.add(open(partition, id));
-      }
-      // Stop the old topic's replicas first, because a fetcher cannot have two partitions with the
-      // same topic name and partition number.
-      replaced.forEach(follower::unfollow);
-      added.forEach(follower::follow);
-      return added;
-    } catch (IOException | RuntimeException e) {
-      FirstFailure failures = new FirstFailure();
-      added.forEach(
-          partition -> failures.run(() -> stopReplication(partition, FollowedLog::close)));
-      throw e;
-    }
-  }
-
-  private FollowedPartition open(TopicPartition partition, TopicId id) throws IOException {
-    Path path = ReplicaDirectories.path(directory, id, partition);
-    Files.createDirectories(path);
-    FollowedLog log =
-        FollowedLog.open(path, partition, LogConfig.of(Map.of()), environment, source, 0);
-    return replicaFactory.create(id, log);
-  }
-
-  /**
-   * Closes a topic that the listing omits. Its files are kept, because the topic may still exist
-   * with its DESCRIBE ACL revoked. {@link DeletedTopicCleaner} decides whether to delete them.
-   */
-  private void stopReplication(FollowedTopic topic) throws IOException {
-    FirstFailure failures = new FirstFailure();
-    failures.run(() -> released.closeTopic(topic.id()));
-    for (FollowedPartition partition : topic.partitions()) {
-      failures.run(() -> stopReplication(partition, FollowedLog::abandon));
-    }
-    failures.throwIfAny();
-  }
-
-  private void delete(FollowedTopic topic) throws IOException {
-    if (!topic.isIndexed()) {
-      released.closeTopic(topic.id());
-      return;
-    }
-    FirstFailure failures = new FirstFailure();
-    failures.run(() -> stopReplication(topic));
-    failures.run(() -> ReplicaDirectories.delete(directory, topic.id()));
-    failures.throwIfAny();
-  }
-
-  private void stopReplication(FollowedPartition partition, LogCloser closer) throws IOException {
-    follower.unfollow(partition);
-    closer.close(partition.log());
-  }
-
-  /** Closes a log, with or without flushing it. */
-  @FunctionalInterface
-  private interface LogCloser {
-    void close(FollowedLog log) throws IOException;
-  }
-
-  /**
-   * Flushes and closes all replicas, and throws the first failure. It uses several threads, because
-   * thousands of logs need several fsyncs each within the shutdown timeout.
-   *
-   * @return false if it timed out, in which case files are still being written
-   */
+  /** See {@link ReplicaStore#close}. */
   boolean close(ThreadFactory threads) throws IOException {
-    Queue<FollowedPartition> remaining = new ConcurrentLinkedQueue<>(partitions());
-    remaining.addAll(released.all());
-    FirstFailure failures = new FirstFailure();
-    List<BackgroundTask> closers =
-        Stream.generate(() -> new BackgroundTask(threads, () -> closeAll(remaining, failures)))
-            .limit(CLOSING_THREADS)
-            .toList();
-    closers.forEach(BackgroundTask::start);
-    Deadline deadline = Deadline.in(CLOSE_TIMEOUT);
-    boolean isClosed = closers.stream().allMatch(closer -> closer.awaitStop(deadline));
-    // After a timeout, the threads are still running and may record more failures.
-    if (isClosed) {
-      failures.throwIfAny();
-    }
-    return isClosed;
-  }
-
-  private static void closeAll(Queue<FollowedPartition> remaining, FirstFailure failures) {
-    for (FollowedPartition next = remaining.poll(); next != null; next = remaining.poll()) {
-      failures.run(next.log()::close);
-    }
+    return store.close(partitions(), threads);
   }
 }

@@ -36,18 +36,20 @@ class KafkaTopicCacheTest {
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     return new KafkaTopicCache(
         "prod",
-        directory,
-        environment,
-        (id, log) -> {
-          if (!canOpen
-              && log.partition().topic().equals("orders")
-              && log.partition().partition() == 1) {
-            throw new IllegalStateException("disk full");
-          }
-          return new FollowedPartition(
-              "cluster", id, log, new ResetOffsetLookup(null, null), Duration.ofSeconds(1));
-        },
-        new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher())),
+        new ReplicaStore(
+            "prod",
+            directory,
+            environment,
+            (id, log) -> {
+              if (!canOpen
+                  && log.partition().topic().equals("orders")
+                  && log.partition().partition() == 1) {
+                throw new IllegalStateException("disk full");
+              }
+              return new FollowedPartition(
+                  "cluster", id, log, new ResetOffsetLookup(null, null), Duration.ofSeconds(1));
+            },
+            new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()))),
         (name, id) -> Integer.MAX_VALUE);
   }
 

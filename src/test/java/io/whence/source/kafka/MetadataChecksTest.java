@@ -55,7 +55,9 @@ class MetadataChecksTest {
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     topics =
         new KafkaTopicCache(
-            "prod", directory, environment, null, new ReplicaFetchers(List.of()), (name, id) -> 0);
+            "prod",
+            new ReplicaStore("prod", directory, environment, null, new ReplicaFetchers(List.of())),
+            (name, id) -> 0);
     topics.update(Map.of("t", new Topic(OLD, 2, System.nanoTime() - MINUTE_NANOS)), () -> false);
     checks =
         new MetadataChecks(

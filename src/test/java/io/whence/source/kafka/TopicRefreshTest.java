@@ -81,10 +81,7 @@ class TopicRefreshTest {
     topics =
         new KafkaTopicCache(
             "prod",
-            directory,
-            environment,
-            this::openSlowly,
-            idleFetchers,
+            new ReplicaStore("prod", directory, environment, this::openSlowly, idleFetchers),
             (name, id) -> Integer.MAX_VALUE);
     StartOffsets rule =
         new StartOffsets(leaders, new StartPoint.Earliest(), InstantSource.system(), LIMIT);
