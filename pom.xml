@@ -32,6 +32,9 @@
     <quarkus.version>3.33.2</quarkus.version>
     <kafka.version>4.4.0</kafka.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <okio.version>3.18.2</okio.version>
+    <wire.version>7.2.2</wire.version>
 
     <!-- src/test/console/package.json takes the type declarations from the same versions. -->
     <echarts.version>6.0.0</echarts.version>
@@ -147,6 +150,12 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <!-- Wire needs a newer Okio than gRPC does. -->
+      <dependency>
+        <groupId>com.squareup.okio</groupId>
+        <artifactId>okio-jvm</artifactId>
+        <version>${okio.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -270,11 +279,36 @@
       </exclusions>
     </dependency>
 
+    <!-- Parses .proto text. JavaPoet and KotlinPoet serve only Wire's code generators. -->
+    <dependency>
+      <groupId>com.squareup.wire</groupId>
+      <artifactId>wire-schema-jvm</artifactId>
+      <version>${wire.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>com.squareup</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
+    <!-- Validates edited records against their JSON Schema before a replay. -->
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <version>${json-schema-validator.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.dataformat</groupId>
+          <artifactId>jackson-dataformat-yaml</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
     <!-- Kafka's OAUTHBEARER login needs these two without declaring them. jose4j also verifies clients' JWTs. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>
