@@ -3,8 +3,10 @@ package io.whence.cli.group;
 import io.whence.cli.csv.OffsetsCsv;
 import io.whence.cli.options.TopicPartitionsParser;
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.Plurals;
 import io.whence.cli.output.UserConfirmation;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.FallbackChoice;
@@ -12,6 +14,7 @@ import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetResponse;
 import io.whence.v1.PlannedReset;
 import io.whence.v1.TopicPartitions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -235,5 +238,24 @@ final class FallbackOptions {
     return plan.getPartitionsList().stream()
         .filter(reset -> reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_FALLBACK)
         .toList();
+  }
+
+  /** Fails unless every fallback offset was accepted or skipped. */
+  void requireDecisions(List<PlanResetResponse> plans) {
+    List<String> undecided = new ArrayList<>();
+    for (PlanResetResponse plan : plans) {
+      for (PlannedReset reset : undecidedFallbacks(plan)) {
+        undecided.add(reset.getTopic() + ":" + reset.getPartition());
+      }
+    }
+    if (!undecided.isEmpty()) {
+      throw new BadInputException(
+          "--accept-fallbacks",
+          Plurals.count(undecided.size(), "fallback offset")
+              + " not accepted ("
+              + DisplayText.truncate(String.join(", ", undecided), 200)
+              + "); nothing was changed. Add --accept-fallbacks, --accept-fallback"
+              + " TOPIC:PARTITION or --leave-out-fallbacks");
+    }
   }
 }

@@ -1,10 +1,5 @@
 package io.whence.cli.group;
 
-import com.google.common.base.Ticker;
-import com.google.protobuf.Message;
-import io.whence.cli.csv.GroupCsv;
-import io.whence.cli.csv.OffsetsCsv;
-import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.DurationText;
 import io.whence.cli.options.IsolationOption;
@@ -14,22 +9,14 @@ import io.whence.cli.options.TimeOptions;
 import io.whence.cli.options.WriterOption;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
-import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Plurals;
-import io.whence.cli.output.Tally;
-import io.whence.cli.output.TextStyle;
 import io.whence.cli.output.UserConfirmation;
-import io.whence.cli.output.Watch;
-import io.whence.v1.ApplyResetRequest;
-import io.whence.v1.ApplyResetResponse;
-import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
-import io.whence.v1.PlannedReset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +51,6 @@ import picocli.CommandLine.Spec;
     })
 @Formats(Format.csv)
 public final class ResetCommand implements Callable<Integer> {
-  private static final Watch.Pause SLEEP = duration -> Thread.sleep(duration.toMillis());
 
   /** Whether to apply the plan. */
   static final class Mode {
@@ -114,25 +100,24 @@ public final class ResetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    checkFormat();
+    ResetOutput report = newReport();
+    report.checkFormat();
     fallbacks.check();
     Optional<Duration> waitLimit = waitLimit();
-    PlanTable table = new PlanTable(output, times.display());
     Optional<ResetFile> file = target.file().map(this::read);
-    checkUnusedOptions();
+    checkUnusedOptions(report);
     try (Client client = server.connect()) {
-      List<PlanResetRequest> requests = requests(client, file);
+      List<PlanResetRequest> requests = requests(client, file, report);
       List<PlanResetResponse> plans = plan(client, requests);
       fallbacks.requireAcceptedPartitionsInPlans(plans);
       boolean allPlanned =
-          show(
-              file.map(rows -> plans.stream().map(rows::markFallbacks).toList()).orElse(plans),
-              table);
-      printWarnings(client, plans);
+          report.show(
+              file.map(rows -> plans.stream().map(rows::markFallbacks).toList()).orElse(plans));
+      report.printWarnings(plans, new SimilarGroups(client, server.source(), output));
       if (!allPlanned) {
         return ExitCode.SOME_FAILED;
       }
-      if (isEmpty(plans)) {
+      if (ResetOutput.isEmpty(plans)) {
         output.warn(
             "no partitions to reset; "
                 + (file.isPresent()
@@ -141,11 +126,12 @@ public final class ResetCommand implements Callable<Integer> {
         return ExitCode.NOTHING_FOUND;
       }
       if (export) {
-        export(plans);
+        report.export(plans);
       }
       int exitCode =
-          shouldApply(plans)
-              ? new ConfirmedReset(client, table, waitLimit).run(requests, plans)
+          shouldApply(plans, report)
+              ? new ConfirmedReset(client, server.source(), writer.name(), report, wait, waitLimit)
+                  .run(requests, plans)
               : ExitCode.SUCCESS;
       return exitCode == ExitCode.SUCCESS
           ? GroupWarnings.exitCode(requests, plans, output)
@@ -153,21 +139,9 @@ public final class ResetCommand implements Callable<Integer> {
     }
   }
 
-  private static boolean isEmpty(List<PlanResetResponse> plans) {
-    return plans.stream().allMatch(plan -> plan.getPartitionsCount() == 0);
-  }
-
-  private void checkFormat() {
-    if (export && !output.isTable()) {
-      throw new BadInputException(
-          "--export",
-          "--export cannot be combined with --format " + output.format() + "; omit one of them");
-    }
-    if (mode.apply && output.format() == Format.csv) {
-      throw new BadInputException(
-          "--format",
-          "--format csv only previews a plan; use --export instead to print CSV with --apply");
-    }
+  private ResetOutput newReport() {
+    PlanTable table = new PlanTable(output, times.display());
+    return new ResetOutput(output, table, target, fallbacks, mode.apply, export);
   }
 
   private Optional<Duration> waitLimit() {
@@ -181,22 +155,18 @@ public final class ResetCommand implements Callable<Integer> {
         .map(text -> DurationText.parseInRange("--wait", text, "1s", "1d", "10m"));
   }
 
-  private void checkUnusedOptions() {
+  private void checkUnusedOptions(ResetOutput report) {
     UnusedOptions unusedOptions = new UnusedOptions(output);
     unusedOptions.warnIf(
         (export || output.format() == Format.csv) && !target.isTime(),
         "on CSV output, unless --to-time is given",
         "--zone");
 
-    unusedOptions.warnIf(isPreview(), "unless the plan is applied", "--writer", "--wait");
+    unusedOptions.warnIf(isPreview(report), "unless the plan is applied", "--writer", "--wait");
   }
 
-  private boolean printsTable() {
-    return output.isTable() && !export;
-  }
-
-  private boolean isPreview() {
-    return !mode.apply && (mode.dryRun || !printsTable());
+  private boolean isPreview(ResetOutput report) {
+    return !mode.apply && (mode.dryRun || !report.printsTable());
   }
 
   private List<PlanResetResponse> plan(Client client, List<PlanResetRequest> requests) {
@@ -218,27 +188,6 @@ public final class ResetCommand implements Callable<Integer> {
     return plans;
   }
 
-  private void printWarnings(Client client, List<PlanResetResponse> plans) {
-    // With --apply, JSON output contains only the results, which do not include the plans'
-    // warnings.
-    boolean plansHidden = export || (output.json() && mode.apply);
-    for (PlanResetResponse plan : plans) {
-      if (!output.json() || plansHidden) {
-        GroupWarnings.printAlways(plan.getGroup(), plan.getWarningsList(), output);
-      }
-      if (plansHidden) {
-        GroupWarnings.printPartitionWarnings(plan, output);
-      }
-      fallbacks.printDecisions(plan, output);
-    }
-    new SimilarGroups(client, server.source(), output)
-        .suggestFor(
-            plans.stream()
-                .filter(PlanResetResponse::getCreatesGroup)
-                .map(PlanResetResponse::getGroup)
-                .toList());
-  }
-
   private ResetFile read(String file) {
     if (!scope.topics().isEmpty()) {
       throw new BadInputException(
@@ -248,7 +197,8 @@ public final class ResetCommand implements Callable<Integer> {
     return ResetFile.read(file, scope.namedGroups(), output);
   }
 
-  private List<PlanResetRequest> requests(Client client, Optional<ResetFile> file) {
+  private List<PlanResetRequest> requests(
+      Client client, Optional<ResetFile> file, ResetOutput report) {
     PlanResetRequest.Builder requestTemplate =
         PlanResetRequest.newBuilder()
             .setSource(server.source())
@@ -267,7 +217,7 @@ public final class ResetCommand implements Callable<Integer> {
     List<String> arguments =
         Objects.requireNonNull(spec).commandLine().getParseResult().expandedArgs();
     requestTemplate.setTarget(target.target(times, arguments));
-    if (!printsTable() && !target.note().isEmpty()) {
+    if (!report.printsTable() && !target.note().isEmpty()) {
       output.warn(target.note());
     }
     return scope.groups(client, server.source(), output).entrySet().stream()
@@ -281,45 +231,12 @@ public final class ResetCommand implements Callable<Integer> {
         .toList();
   }
 
-  /**
-   * Prints the plans if the output mode shows them, and returns whether every partition could be
-   * planned.
-   */
-  private boolean show(List<PlanResetResponse> plans, PlanTable table) {
-    Tally tally = new Tally();
-    plans.forEach(plan -> PlanTable.collectFailures(plan, tally));
-    if (output.json()) {
-      if (!mode.apply || tally.hasFailures() || isEmpty(plans)) {
-        printJsonResponses(plans);
-      }
-      return !tally.hasFailures();
-    }
-    if (output.format() == Format.csv) {
-      new GroupCsv(output).printResetPlans(plans);
-    } else if (!export) {
-      if (!target.note().isEmpty()) {
-        output.line("  " + target.note(), TextStyle.PLAIN);
-      }
-      plans.forEach(plan -> table.print(plan, target.describe()));
-      output.out().flush();
-    }
-    if (tally.hasFailures()) {
-      tally.printFailuresToStderr(output);
-      output.warn(
-          "nothing was changed because some partitions could not be planned; fix them, or "
-              + (target.file().isPresent()
-                  ? "remove their rows from the file"
-                  : "select the others with --topic"));
-    }
-    return !tally.hasFailures();
-  }
-
-  private boolean shouldApply(List<PlanResetResponse> plans) {
+  private boolean shouldApply(List<PlanResetResponse> plans, ResetOutput report) {
     if (mode.apply) {
-      requireFallbackDecisions(plans);
+      fallbacks.requireDecisions(plans);
       return true;
     }
-    if (isPreview()) {
+    if (isPreview(report)) {
       return false;
     }
     if (!UserConfirmation.canPrompt()) {
@@ -354,157 +271,5 @@ public final class ResetCommand implements Callable<Integer> {
     return changedPartitions == 0
         ? ""
         : Plurals.count(changedPartitions, "partition") + " of group '" + plan.getGroup() + "'";
-  }
-
-  private void requireFallbackDecisions(List<PlanResetResponse> plans) {
-    List<String> undecided = new ArrayList<>();
-    for (PlanResetResponse plan : plans) {
-      for (PlannedReset reset : fallbacks.undecidedFallbacks(plan)) {
-        undecided.add(reset.getTopic() + ":" + reset.getPartition());
-      }
-    }
-    if (!undecided.isEmpty()) {
-      throw new BadInputException(
-          "--accept-fallbacks",
-          Plurals.count(undecided.size(), "fallback offset")
-              + " not accepted ("
-              + DisplayText.truncate(String.join(", ", undecided), 200)
-              + "); nothing was changed. Add --accept-fallbacks, --accept-fallback"
-              + " TOPIC:PARTITION or --leave-out-fallbacks");
-    }
-  }
-
-  private void export(List<PlanResetResponse> plans) {
-    requireFallbackDecisions(plans);
-    List<Row> rows = new ArrayList<>();
-    for (PlanResetResponse plan : plans) {
-      for (PlannedReset reset : plan.getPartitionsList()) {
-        if (fallbacks.willCommit(plan, reset)
-            || reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_UNCHANGED) {
-          rows.add(
-              new Row(
-                  plan.getGroup(),
-                  reset.getTopic(),
-                  reset.getPartition(),
-                  reset.getPlannedOffset()));
-        }
-      }
-    }
-    new OffsetsCsv(true, rows).print(output, plans.size() > 1);
-  }
-
-  /** Applies the plans after the user has confirmed them. */
-  private final class ConfirmedReset {
-    private final Client client;
-    private final PlanTable table;
-    private final Optional<GroupStopWaiter> stopWaiter;
-
-    ConfirmedReset(Client client, PlanTable table, Optional<Duration> waitLimit) {
-      this.client = client;
-      this.table = table;
-      stopWaiter =
-          waitLimit.map(
-              limit ->
-                  new GroupStopWaiter(
-                      client, server.source(), output, limit, Ticker.systemTicker(), SLEEP));
-    }
-
-    int run(List<PlanResetRequest> requests, List<PlanResetResponse> plans) {
-      stopWaiter.ifPresent(waiter -> awaitAll(plans, waiter));
-      int exitCode = ExitCode.SUCCESS;
-      if (plans.size() == 1) {
-        ApplyResetResponse applied =
-            stopWaiter.isEmpty()
-                ? apply(plans.get(0))
-                : applyOrRenew(requests.get(0), plans.get(0));
-        if (output.json()) {
-          output.printJson(applied);
-        }
-      } else {
-        exitCode =
-            new ResetPlanExecutor(plans, output)
-                .apply(plan -> applyOrRenew(requests.get(plans.indexOf(plan)), plan));
-      }
-      new UnusedOptions(output).checkWriter(client, server.source());
-      return exitCode;
-    }
-
-    /** Waits for all groups to stop before resetting any, so that an interrupt changes nothing. */
-    private void awaitAll(List<PlanResetResponse> plans, GroupStopWaiter waiter) {
-      for (PlanResetResponse plan : plans) {
-        if (plan.getMembersCount() > 0 && !waiter.await(plan.getGroup())) {
-          output.warn("group '" + plan.getGroup() + "' did not stop within --wait " + wait);
-          return;
-        }
-      }
-    }
-
-    /**
-     * Applies a plan. Requests a new plan first if the server has evicted this one, or if {@code
-     * --wait} was given and the group was still running.
-     */
-    private ApplyResetResponse applyOrRenew(PlanResetRequest request, PlanResetResponse plan) {
-      PlanRenewer renewer = new PlanRenewer(client, request, plan);
-      if (stopWaiter.isEmpty() || plan.getMembersCount() == 0) {
-        try {
-          return renewer.applyOrRenew(this::apply);
-        } catch (CallFailedException e) {
-          if (stopWaiter.isEmpty() || !PlanRenewer.isGroupActive(e)) {
-            throw e;
-          }
-        }
-      }
-      return renewer.applyWhenStopped(stopWaiter.orElseThrow(), this::showAndApply);
-    }
-
-    /**
-     * Shows and applies a plan that was requested again after waiting for the group to stop. The
-     * server rejects the plan if it has failed partitions, or fallback offsets that the user has
-     * neither accepted nor skipped.
-     */
-    private ApplyResetResponse showAndApply(PlanResetResponse renewed) {
-      if (renewed.getMembersCount() == 0) {
-        if (printsTable()) {
-          table.print(renewed, target.describe());
-        }
-        printWarnings(client, List.of(renewed));
-        if (!mode.apply) {
-          output.out().flush();
-          fallbacks.prompt(renewed, output);
-        }
-      }
-      return apply(renewed);
-    }
-
-    private ApplyResetResponse apply(PlanResetResponse plan) {
-      ApplyResetRequest.Builder request =
-          ApplyResetRequest.newBuilder()
-              .setSource(server.source())
-              .setPlanId(plan.getPlanId())
-              .setWriter(writer.name());
-      fallbacks.addDecisionsTo(plan, request);
-      ApplyResetResponse applied =
-          new RetryingPlanApplier(client, SLEEP).apply(plan.getGroup(), request.build());
-      GroupWarnings.printNewWarnings(plan, applied, output);
-      if (printsTable()) {
-        table.print(applied);
-      }
-      return applied;
-    }
-  }
-
-  /** Prints one JSON document: the response itself for one group, or a list for several groups. */
-  private void printJsonResponses(List<? extends Message> responses) {
-    if (responses.size() == 1) {
-      output.printJson(responses.get(0));
-    } else {
-      output.line(toJsonList(responses));
-    }
-  }
-
-  static String toJsonList(List<? extends Message> responses) {
-    return responses.stream()
-        .map(OutputOptions::json)
-        .collect(Collectors.joining(",\n", "{\"results\": [\n", "\n]}"));
   }
 }

@@ -137,11 +137,11 @@ final class ResetPlanExecutor {
    */
   private void printJson(@Nullable Failure lastFailure) {
     if (lastFailure == null) {
-      output.line(ResetCommand.toJsonList(applyResponses));
+      output.line(ResetOutput.toJsonList(applyResponses));
       return;
     }
     JsonObject document =
-        JsonParser.parseString(ResetCommand.toJsonList(applyResponses)).getAsJsonObject();
+        JsonParser.parseString(ResetOutput.toJsonList(applyResponses)).getAsJsonObject();
     JsonArray unfinished = new JsonArray();
     for (int i = 0; i < plans.size(); i++) {
       if (outcomes[i] != Outcome.RESET) {
