@@ -55,10 +55,12 @@ record Freshness(
     if (ageMs > maxStalenessMs) {
       throw WhenceException.of(
           ErrorReason.LEADER_UNAVAILABLE,
-          "the partition list of topic '%s' was last checked %s ms ago, which exceeds max_staleness_ms %s; retry, name the partitions or omit local_only"
+          "the partition list of topic '%s' was last checked %s ms ago; this exceeds max_staleness_ms %s, so retry, name the partitions or omit local_only"
               .formatted(topic, ageMs, maxStalenessMs),
           "topic",
-          topic);
+          topic,
+          "max_staleness_ms",
+          maxStalenessMs);
     }
   }
 

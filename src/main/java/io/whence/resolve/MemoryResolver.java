@@ -32,7 +32,9 @@ final class MemoryResolver {
     if (position instanceof Position.Tiered) {
       throw WhenceException.of(
           ErrorReason.NOT_FOLLOWED,
-          "only brokers know tiered storage boundaries; query a Kafka source without local_only");
+          "only brokers know tiered storage boundaries; query a Kafka source without local_only",
+          "position",
+          "tiered");
     }
     TimelineSearch search = log.timelines(isolation);
     if (search == null) {

@@ -108,13 +108,18 @@ class ServerMessagesTest extends CommandFixture {
 
   @ParameterizedTest
   @CsvSource({
-    "window t --from 1 --to 2, Use --exact",
-    "window t --from 1 --to 2 --exact, Raise --scan-budget",
-    "reset g --to-max-timestamp, Raise --scan-budget"
+    "window t --from 1 --to 2, not indexed; use --exact",
+    "window t --from 1 --to 2 --exact, not indexed; raise --scan-budget",
+    "reset g --to-max-timestamp, not indexed; raise --scan-budget"
   })
   void scanBudgetError_suggestsExactFlagOnlyIfCommandSupportsItAndItIsNotSet(
       String line, String remedy) {
-    reject("source", "Raise scan.max_bytes, set scan.allow_bounded for a window or at_or_before");
+    server.fail(
+        FakeServer.failure(
+            Code.INVALID_ARGUMENT,
+            "NOT_FOLLOWED",
+            "not indexed. Any advice for a window",
+            Map.of("unscanned_offsets", "9")));
 
     assertThat(run(line.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(remedy).doesNotContain("for a window");

@@ -1,37 +1,72 @@
 package io.whence.cli.output;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Rewrites the advice in server errors so that it refers to the running command's options instead
- * of request fields.
+ * Replaces the remedy in a server error with one that fits the running command. The error's reason
+ * and metadata select the remedy; its wording does not matter.
  */
 record ErrorAdvice(CommandSpec command) {
-  private static final Pattern POSITION_ADVICE =
-      Pattern.compile(
-          "; (to start at the log start|for Kafka's special value), use (?:the position )?(earliest|latest|max_timestamp)");
+  /** The position that a user probably meant by each epoch value. */
+  private static final Map<String, String> POSITIONS =
+      Map.of("0", "earliest", "-1", "latest", "-2", "earliest", "-3", "max-timestamp");
 
-  String rewrite(String message) {
-    // The CLI has no options for local_only and max_staleness_ms, so remove references to them.
-    String text =
-        rewritePositionAdvice(rewriteScanAdvice(message))
-            .replace(" without local_only", "")
-            .replaceFirst(", which exceeds max_staleness_ms \\d+", "")
-            .replace(
-                "retry, name the partitions or omit local_only", "retry, or name the partitions")
-            .replace("or omit atomic", "or omit --atomic");
-    return givenOptions("--bootstrap-server", "--dir").isEmpty()
-        ? text
-        : text.replaceFirst(
-                "write to an embedded source.*", "writing needs a server, selected with --server")
-            .replace("raise request-timeout", "raise --timeout")
-            .replace("grant this server", "grant this client");
+  /** A server message has the form "cause; remedy" or "Cause. Remedy". */
+  String rewrite(String message, String reason, Map<String, String> metadata) {
+    return remedy(reason, metadata)
+        .map(remedy -> message.split("[;.] ", 2)[0] + "; " + remedy)
+        .orElse(message);
+  }
+
+  private Optional<String> remedy(String reason, Map<String, String> metadata) {
+    if (metadata.containsKey("unscanned_offsets") && command.findOption("--scan-budget") != null) {
+      OptionSpec exact = command.findOption("--exact");
+      return Optional.of(
+          exact != null && !Boolean.TRUE.equals(exact.getValue())
+              ? "use --exact to finish the scan, or raise --scan-budget"
+              : "raise --scan-budget, or index this range");
+    }
+    // The CLI has no options for local_only and max_staleness_ms.
+    if (metadata.containsKey("max_staleness_ms")) {
+      return Optional.of("retry, or name the partitions");
+    }
+    return switch (reason) {
+      case "NOT_FOLLOWED" ->
+          Optional.of("query a Kafka source").filter(text -> metadata.containsKey("position"));
+      case "READ_ONLY_SOURCE" ->
+          Optional.of("writing needs a server, selected with --server")
+              .filter(text -> isServerless());
+      case "INVALID_TIME" ->
+          Optional.ofNullable(POSITIONS.get(metadata.getOrDefault("value", "")))
+              .filter(position -> metadata.getOrDefault("field", "").endsWith(".epoch_ms"))
+              .map(this::positionRemedy);
+      default -> Optional.empty();
+    };
+  }
+
+  private String positionRemedy(String position) {
+    return Stream.of("--" + position, "--to-" + position)
+            .filter(option -> command.findOption(option) != null)
+            .findFirst()
+            .or(() -> windowOptionFor(position))
+            .map(option -> "use " + option + ", or ")
+            .orElse("")
+        + "set allow_unusual_time to use it as it is";
+  }
+
+  private Optional<String> windowOptionFor(String position) {
+    return command.findOption("--from") == null || position.equals("max-timestamp")
+        ? Optional.empty()
+        : Optional.of((position.equals("earliest") ? "--from " : "--to ") + position);
+  }
+
+  boolean isServerless() {
+    return !givenOptions("--bootstrap-server", "--dir").isEmpty();
   }
 
   /**
@@ -44,39 +79,6 @@ record ErrorAdvice(CommandSpec command) {
     return options.isEmpty() || !text.matches("(?s).*'whence (topics|groups|nodes|describe)'.*")
         ? Optional.empty()
         : Optional.of("Pass it the same " + String.join(" and ", options) + ".");
-  }
-
-  private String rewriteScanAdvice(String message) {
-    int start = message.indexOf("Raise scan.max_bytes, set scan.allow_bounded");
-    if (start < 0 || command.findOption("--scan-budget") == null) {
-      return message;
-    }
-    OptionSpec exact = command.findOption("--exact");
-    return message.substring(0, start)
-        + (exact != null && !Boolean.TRUE.equals(exact.getValue())
-            ? "Use --exact to finish the scan, or raise --scan-budget"
-            : "Raise --scan-budget, or index this range");
-  }
-
-  private String rewritePositionAdvice(String message) {
-    Matcher advice = POSITION_ADVICE.matcher(message);
-    if (!advice.find()) {
-      return message;
-    }
-    String position = advice.group(2).replace('_', '-');
-    return advice.replaceFirst(
-        Stream.of("--" + position, "--to-" + position)
-            .filter(option -> command.findOption(option) != null)
-            .findFirst()
-            .or(() -> windowOptionFor(position))
-            .map(option -> "; $1, use " + option)
-            .orElse(""));
-  }
-
-  private Optional<String> windowOptionFor(String position) {
-    return command.findOption("--from") == null || position.equals("max-timestamp")
-        ? Optional.empty()
-        : Optional.of((position.equals("earliest") ? "--from " : "--to ") + position);
   }
 
   private List<String> givenOptions(String... names) {

@@ -118,7 +118,7 @@ public record Failure(
     err.println(
         "whence: "
             + DisplayText.printable(
-                reason.isEmpty() ? message : messages.translate(message, metadata)));
+                reason.isEmpty() ? message : messages.translate(message, reason, metadata)));
     if (!reason.isEmpty()) {
       err.println("  reason: " + DisplayText.printable(reason) + " (" + status + ")");
     }

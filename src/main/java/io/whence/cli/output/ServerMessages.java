@@ -75,7 +75,7 @@ record ServerMessages(CommandSpec command) {
   }
 
   /** Returns the message for the terminal. User data, such as a topic name, is left unchanged. */
-  String translate(String message, Map<String, String> metadata) {
+  String translate(String message, String reason, Map<String, String> metadata) {
     String field = metadata.getOrDefault("field", "");
     Matcher leading = LEADING_FIELD.matcher(message);
     String prefix =
@@ -86,7 +86,9 @@ record ServerMessages(CommandSpec command) {
     String name = prefix.isEmpty() ? "" : option(leading.group(1)).orElse(leading.group(1));
     return (name.isEmpty() || hasUsageSyntax(name) ? "" : name + ": ")
         + TOKEN
-            .matcher(new ErrorAdvice(command).rewrite(message.substring(prefix.length())))
+            .matcher(
+                new ErrorAdvice(command)
+                    .rewrite(message.substring(prefix.length()), reason, metadata))
             .replaceAll(token -> Matcher.quoteReplacement(translateToken(token.group(), metadata)));
   }
 
@@ -98,6 +100,9 @@ record ServerMessages(CommandSpec command) {
     if (token.endsWith("allow_bounded") && command.findOption("--exact") != null) {
       return "--exact or --allow-bounded";
     }
+    if (token.equals("request-timeout") && new ErrorAdvice(command).isServerless()) {
+      return "--timeout";
+    }
     if (DURATION.matcher(token).matches()) {
       return token.substring(2).toLowerCase(Locale.ROOT);
     }
@@ -107,7 +112,7 @@ record ServerMessages(CommandSpec command) {
     boolean isField =
         token.matches("[a-z]+(_[a-z]+)+|[a-z_]+\\[\\d+].*|local_time\\.choice|scan\\.[a-z_]+")
             || token.matches("target\\.(group|current)")
-            || (token.equals(field) && token.contains("."))
+            || (token.equals(field) && (token.contains(".") || token.equals("atomic")))
             || (token.equals("choice") && field.contains("local_time"));
     return isField
         ? option(token)

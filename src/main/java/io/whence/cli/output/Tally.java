@@ -127,7 +127,11 @@ public final class Tally {
     group.forEach(failed -> partitions.add(failed.subject(), failed.partition()));
     PartitionError error = group.get(0).error();
     String message =
-        new ServerMessages(output.commandSpec()).translate(text, error.getMetadataMap());
+        new ServerMessages(output.commandSpec())
+            .translate(
+                text,
+                error.getReason().name().replace("ERROR_REASON_", ""),
+                error.getMetadataMap());
     String reason = error.getReason().name().replaceFirst("^ERROR_REASON_", "");
     return "  "
         + partitions

@@ -91,7 +91,7 @@ final class OffsetsHistory {
               + group
               + "' from topic "
               + TOPIC
-              + "; grant this server READ on the topic, or omit the history",
+              + "; grant Whence's Kafka principal READ on the topic, or omit the history",
           "source",
           options.source(),
           "group",

@@ -169,7 +169,9 @@ final class PartitionQueue implements LeaderRouter.Routable {
   static KafkaFault authorizationFault(Errors error) {
     return new KafkaFault(
         ErrorReason.NOT_AUTHORIZED,
-        "the broker returned " + error.name() + "; grant this server the WRITE ACL on the topic");
+        "the broker returned "
+            + error.name()
+            + "; grant Whence's Kafka principal the WRITE ACL on the topic");
   }
 
   private void acknowledge(long baseOffset, long nowMs) {

@@ -37,7 +37,7 @@ final class AdminErrors {
     }
     String remedy =
         failure instanceof AuthorizationException
-            ? "; grant this server the " + acl + " ACL on the topic"
+            ? "; grant Whence's Kafka principal the " + acl + " ACL on the topic"
             : "";
     return WhenceException.of(reason, message + remedy, "source", source, "topic", topic);
   }
