@@ -1,8 +1,10 @@
 package io.whence.cli.csv;
 
 import io.whence.cli.output.Cells;
+import io.whence.cli.output.Column;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,6 +23,14 @@ public final class CsvTable {
   public static CsvTable start(OutputOptions output, String header) {
     output.out().println(header);
     return new CsvTable(output);
+  }
+
+  /** Prints the header line and the rows. */
+  public static <T> void print(OutputOptions output, List<Column<T>> columns, List<T> rows) {
+    CsvTable csv =
+        start(output, columns.stream().map(Column::header).collect(Collectors.joining(",")));
+    rows.forEach(
+        row -> csv.row(columns.stream().map(column -> column.cell().apply(row)).toArray()));
   }
 
   /** Returns the value if it is set, and otherwise an empty cell. */

@@ -31,6 +31,21 @@ public final class TextTable {
     this.columns = List.of(columns);
   }
 
+  /** Creates a table that has a row of totals if any column has a total. */
+  public static <T> TextTable of(List<io.whence.cli.output.Column<T>> columns, List<T> rows) {
+    TextTable table =
+        new TextTable(
+            columns.stream()
+                .map(column -> new Column(column.header(), column.rightAligned()))
+                .toArray(Column[]::new));
+    rows.forEach(
+        row -> table.add(columns.stream().map(column -> column.cell().apply(row)).toArray()));
+    if (columns.stream().anyMatch(column -> !"".equals(column.total()))) {
+      table.setTotals(columns.stream().map(column -> column.total()).toArray());
+    }
+    return table;
+  }
+
   public static Column left(String header) {
     return new Column(header, false);
   }
