@@ -7,6 +7,7 @@ import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
+import io.whence.v1.GroupSummary;
 import io.whence.v1.LagStatus;
 import io.whence.v1.LagSum;
 import io.whence.v1.LagTrend;
@@ -92,6 +93,14 @@ final class LagCells {
     return lag.getStatus() == LagStatus.LAG_STATUS_NO_OFFSET && !lag.getMemberId().isEmpty();
   }
 
+  static Cell offsetLag(PartitionLag lag) {
+    return Cells.number(lag.hasOffsetLag(), lag.getOffsetLag());
+  }
+
+  static Cell offsetLag(LagSum sum) {
+    return Cells.number(isKnown(sum), sum.getOffsetLag());
+  }
+
   static Cell records(PartitionLag lag) {
     return lacksRecordCount(lag)
         ? Cells.unknown()
@@ -174,12 +183,20 @@ final class LagCells {
         : Cell.of(seconds < 120 ? seconds + " s" : TimeDisplay.formatDuration(ms));
   }
 
-  /** Formats the time until retention can delete the next unread record. */
-  static Cell retentionMargin(boolean present, long ms) {
-    if (!present) {
-      return BLANK;
-    }
+  static Cell retentionMargin(PartitionLag lag) {
+    return lag.hasRetentionMarginMs() ? retentionMargin(lag.getRetentionMarginMs()) : BLANK;
+  }
+
+  static Cell retentionMargin(LagSum sum) {
+    return sum.hasRetentionMarginMs() ? retentionMargin(sum.getRetentionMarginMs()) : BLANK;
+  }
+
+  private static Cell retentionMargin(long ms) {
     return ms == 0 ? new Cell("none left", TextStyle.RED) : Cell.of(TimeDisplay.formatDuration(ms));
+  }
+
+  static Cell unsubscribed(GroupSummary group) {
+    return new Cell(String.join(", ", group.getUnsubscribedTopicsList()), TextStyle.YELLOW);
   }
 
   static Cell notes(PartitionLag lag) {

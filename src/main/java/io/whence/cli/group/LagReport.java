@@ -11,6 +11,7 @@ import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupSummary;
+import io.whence.v1.LagSum;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
 import io.whence.v1.PartitionError;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -106,15 +106,13 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     GetGroupLagResponse.Builder combined =
         GetGroupLagResponse.newBuilder().setSource(listing.getSource());
     combined.mergeFrom(fetchBatches(client, template, batches(candidates), topics));
-    List<GroupLag> sortedGroups = new ArrayList<>();
-    new LagReport(combined.build(), listing)
-        .forEach(
-            (group, summary) -> {
-              if (topics.isEmpty() || consumesAnyPartition(group, summary)) {
-                sortedGroups.add(group);
-              }
-            });
-    sortedGroups.sort(worstFirst(order));
+    List<GroupLag> sortedGroups =
+        new LagReport(combined.build(), listing)
+            .rows().stream()
+                .filter(row -> topics.isEmpty() || consumesAnyPartition(row.lag(), row.summary()))
+                .map(Row::lag)
+                .sorted(worstFirst(order))
+                .toList();
     Set<String> names = sortedGroups.stream().map(GroupLag::getGroup).collect(Collectors.toSet());
     ListGroupsResponse.Builder filteredListing = listing.toBuilder().clearGroups();
     candidates.stream()
@@ -156,19 +154,23 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
         .toList();
   }
 
-  /**
-   * Calls {@code action} with the lag and the summary of each group, in order. The summary is empty
-   * if the group is not in {@code listing}.
-   */
-  void forEach(BiConsumer<GroupLag, GroupSummary> action) {
+  /** A group's lag and its summary, which is empty if the group is not in the listing. */
+  record Row(GroupLag lag, GroupSummary summary) {
+    LagSum sum() {
+      return lag.getSum();
+    }
+  }
+
+  List<Row> rows() {
     Map<String, GroupSummary> summaries = new HashMap<>();
     listing.getGroupsList().forEach(group -> summaries.put(group.getGroup(), group));
-    lag.getResultsList()
-        .forEach(
+    return lag.getResultsList().stream()
+        .map(
             group ->
-                action.accept(
+                new Row(
                     group,
-                    summaries.getOrDefault(group.getGroup(), GroupSummary.getDefaultInstance())));
+                    summaries.getOrDefault(group.getGroup(), GroupSummary.getDefaultInstance())))
+        .toList();
   }
 
   private static Comparator<GroupLag> worstFirst(Order order) {

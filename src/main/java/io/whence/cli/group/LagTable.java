@@ -1,6 +1,8 @@
 package io.whence.cli.group;
 
+import io.whence.cli.group.LagReport.Row;
 import io.whence.cli.output.Cells;
+import io.whence.cli.output.Column;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Plurals;
@@ -11,10 +13,11 @@ import io.whence.cli.output.TextTable.Cell;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupLag;
-import io.whence.v1.GroupSummary;
 import io.whence.v1.LagStatus;
 import io.whence.v1.LagSum;
 import io.whence.v1.PartitionLag;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * Prints tables of consumer group lag, measured in offsets, records and time. Immutable.
@@ -26,6 +29,22 @@ import io.whence.v1.PartitionLag;
  * @param showConsumers whether to show each partition's consumer and host
  */
 public record LagTable(OutputOptions output, TimeDisplay times, boolean showConsumers) {
+  private static final List<Column<Row>> GROUP_COLUMNS =
+      List.of(
+          Column.of("group", row -> row.lag().getGroup()),
+          Column.of("state", row -> Membership.state(row.summary())),
+          Column.right("members", row -> Membership.memberCount(row.summary())),
+          Column.right("partitions", row -> row.sum().getPartitionCount()),
+          Column.right("offset lag", row -> LagCells.offsetLag(row.sum())),
+          Column.right("records", row -> LagCells.records(row.sum())),
+          Column.right("max time lag", row -> LagCells.timeLag(row.lag(), "")),
+          Column.right("max span", row -> LagCells.span(row.lag(), "")),
+          Column.of("trend", row -> LagCells.trend(row.sum().getTrend())),
+          Column.right("catch-up", row -> LagCells.catchUpTime(row.sum().getCatchUpMs())),
+          Column.right("retention margin", row -> LagCells.retentionMargin(row.sum())),
+          Column.of("unsubscribed", row -> LagCells.unsubscribed(row.summary())),
+          Column.of("notes", row -> LagCells.notes(row.lag())));
+
   public LagTable(OutputOptions output, TimeDisplay times) {
     this(output, times, false);
   }
@@ -46,10 +65,8 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
     output.line(heading(group), TextStyle.BOLD);
     printSource(response, isolation);
     if (group.getPartitionsCount() > 0) {
-      TextTable table = partitionTable();
-      group.getPartitionsList().forEach(lag -> addPartition(table, lag));
-      addSum(table, group);
-      output.table(table);
+      output.table(
+          TextTable.of(partitionColumns(group, group.getSum()), group.getPartitionsList()));
       output.line("");
     }
   }
@@ -73,42 +90,8 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
   /** Prints one row of totals for each group. */
   void printSums(LagReport report, String isolation) {
     printSource(report.lag(), isolation);
-    TextTable table =
-        new TextTable(
-            TextTable.left("group"),
-            TextTable.left("state"),
-            TextTable.right("members"),
-            TextTable.right("partitions"),
-            TextTable.right("offset lag"),
-            TextTable.right("records"),
-            TextTable.right("max time lag"),
-            TextTable.right("max span"),
-            TextTable.left("trend"),
-            TextTable.right("catch-up"),
-            TextTable.right("retention margin"),
-            TextTable.left("unsubscribed"),
-            TextTable.left("notes"));
-    report.forEach((group, summary) -> addGroup(table, group, summary));
-    output.table(table);
+    output.table(TextTable.of(GROUP_COLUMNS, report.rows()));
     output.line("");
-  }
-
-  private static void addGroup(TextTable table, GroupLag group, GroupSummary summary) {
-    LagSum sum = group.getSum();
-    table.add(
-        group.getGroup(),
-        Membership.state(summary),
-        Membership.memberCount(summary),
-        sum.getPartitionCount(),
-        Cells.number(LagCells.isKnown(sum), sum.getOffsetLag()),
-        LagCells.records(sum),
-        LagCells.timeLag(group, ""),
-        LagCells.span(group, ""),
-        LagCells.trend(sum.getTrend()),
-        LagCells.catchUpTime(sum.getCatchUpMs()),
-        LagCells.retentionMargin(sum.hasRetentionMarginMs(), sum.getRetentionMarginMs()),
-        new Cell(String.join(", ", summary.getUnsubscribedTopicsList()), TextStyle.YELLOW),
-        LagCells.notes(group));
   }
 
   private void printSource(GetGroupLagResponse response, String isolation) {
@@ -123,42 +106,36 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
     output.line("");
   }
 
-  private static TextTable partitionTable() {
-    return new TextTable(
-        TextTable.left("topic"),
-        TextTable.right("partition"),
-        TextTable.right("committed"),
-        TextTable.right("end"),
-        TextTable.right("offset lag"),
-        TextTable.right("records"),
-        TextTable.right("time lag"),
-        TextTable.right("span"),
-        TextTable.left("status"),
-        TextTable.left("trend"),
-        TextTable.right("catch-up"),
-        TextTable.right("retention margin"),
-        TextTable.left("consumer"),
-        TextTable.left("host"),
-        TextTable.left("notes"));
+  private List<Column<PartitionLag>> partitionColumns(GroupLag group, LagSum sum) {
+    return List.of(
+        Column.of("topic", PartitionLag::getTopic).withTotal("sum"),
+        right("partition", PartitionLag::getPartition).withTotal(sum.getPartitionCount()),
+        right("committed", lag -> Cells.number(lag.hasCommittedOffset(), lag.getCommittedOffset())),
+        right("end", lag -> Cells.number(lag.hasBounds(), lag.getBounds().getEndOffset())),
+        right("offset lag", LagCells::offsetLag).withTotal(LagCells.offsetLag(sum)),
+        right("records", LagCells::records).withTotal(LagCells.records(sum)),
+        right("time lag", LagCells::timeLag).withTotal(LagCells.timeLag(group, "max ")),
+        right("span", LagCells::span).withTotal(LagCells.span(group, "max ")),
+        left("status", LagCells::status),
+        left("trend", lag -> LagCells.trend(lag.getTrend()))
+            .withTotal(LagCells.trend(sum.getTrend())),
+        right("catch-up", lag -> LagCells.catchUpTime(lag.getCatchUpMs()))
+            .withTotal(LagCells.catchUpTime(sum.getCatchUpMs())),
+        right("retention margin", LagCells::retentionMargin)
+            .withTotal(LagCells.retentionMargin(sum)),
+        left(
+            "consumer",
+            lag -> memberCell(lag.getClientId().isEmpty() ? lag.getMemberId() : lag.getClientId())),
+        left("host", lag -> memberCell(lag.getHost())),
+        left("notes", LagCells::notes).withTotal(LagCells.notes(sum)));
   }
 
-  private void addPartition(TextTable table, PartitionLag lag) {
-    table.add(
-        lag.getTopic(),
-        lag.getPartition(),
-        Cells.number(lag.hasCommittedOffset(), lag.getCommittedOffset()),
-        Cells.number(lag.hasBounds(), lag.getBounds().getEndOffset()),
-        Cells.number(lag.hasOffsetLag(), lag.getOffsetLag()),
-        LagCells.records(lag),
-        LagCells.timeLag(lag),
-        LagCells.span(lag),
-        LagCells.status(lag),
-        LagCells.trend(lag.getTrend()),
-        LagCells.catchUpTime(lag.getCatchUpMs()),
-        LagCells.retentionMargin(lag.hasRetentionMarginMs(), lag.getRetentionMarginMs()),
-        memberCell(lag.getClientId().isEmpty() ? lag.getMemberId() : lag.getClientId()),
-        memberCell(lag.getHost()),
-        LagCells.notes(lag));
+  private static Column<PartitionLag> left(String header, Function<PartitionLag, ?> cell) {
+    return Column.of(header, cell);
+  }
+
+  private static Column<PartitionLag> right(String header, Function<PartitionLag, ?> cell) {
+    return Column.right(header, cell);
   }
 
   private Cell memberCell(String text) {
@@ -166,25 +143,5 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
       return Cell.of("");
     }
     return text.isEmpty() ? Cells.none() : Cell.of(text);
-  }
-
-  private static void addSum(TextTable table, GroupLag group) {
-    LagSum sum = group.getSum();
-    table.setTotals(
-        "sum",
-        sum.getPartitionCount(),
-        "",
-        "",
-        Cells.number(LagCells.isKnown(sum), sum.getOffsetLag()),
-        LagCells.records(sum),
-        LagCells.timeLag(group, "max "),
-        LagCells.span(group, "max "),
-        "",
-        LagCells.trend(sum.getTrend()),
-        LagCells.catchUpTime(sum.getCatchUpMs()),
-        LagCells.retentionMargin(sum.hasRetentionMarginMs(), sum.getRetentionMarginMs()),
-        "",
-        "",
-        LagCells.notes(sum));
   }
 }
