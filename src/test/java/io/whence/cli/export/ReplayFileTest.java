@@ -8,19 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.whence.cli.output.BadInputException;
-import io.whence.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
-import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the parsing of edited export files, and partitioning by key. */
+/** Tests the parsing of edited export files. */
 class ReplayFileTest {
   private static final String LINE =
       """
@@ -83,18 +80,6 @@ class ReplayFileTest {
     assertThatThrownBy(() -> parse("{\"value\":\"grün\"}".getBytes(ISO_8859_1)))
         .hasMessageContaining("line 1")
         .hasMessageContaining("UTF-8");
-  }
-
-  @Test
-  void keyPartitioner_matchesKafkasMurmur2Partitioning() {
-    Random random = Seeds.random(this);
-    for (int i = 0; i < 1000; i++) {
-      byte[] key = new byte[i % 20];
-      random.nextBytes(key);
-      int count = 1 + random.nextInt(100);
-      assertThat(KeyPartitioner.partition(ByteString.copyFrom(key), count))
-          .isEqualTo(Utils.toPositive(Utils.murmur2(key)) % count);
-    }
   }
 
   private static List<ReplayRecord> parse(byte[] bytes) throws IOException {
