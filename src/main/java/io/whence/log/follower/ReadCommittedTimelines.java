@@ -4,6 +4,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
 import io.whence.log.TimelineScan;
 import io.whence.log.TimelineSearch;
+import io.whence.log.index.IndexFiles;
 import io.whence.log.index.SegmentIndex;
 import io.whence.log.index.TimestampHealth;
 import io.whence.model.Cancellation;
@@ -273,7 +274,7 @@ final class ReadCommittedTimelines {
     try {
       CommittedFile.write(log, committedView);
     } catch (IOException e) {
-      // The disk may be full. The next startup rebuilds the timeline from the log.
+      IndexFiles.logWriteFailure(committedView.file().path(), e);
     }
   }
 

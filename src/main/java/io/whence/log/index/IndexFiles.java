@@ -5,6 +5,7 @@ import io.whence.log.file.AtomicFile;
 import io.whence.log.file.Damage;
 import io.whence.log.file.SegmentFile;
 import io.whence.log.file.SegmentNames;
+import io.whence.model.RecoveredFailures;
 import io.whence.model.WhenceException;
 import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
@@ -125,6 +126,14 @@ public final class IndexFiles {
     return blockIndexPath.resolveSibling(name.replace(BlockIndexFile.SUFFIX, TimelineFile.SUFFIX));
   }
 
+  /** Logs a failure to store an index that is usable in memory and can be rebuilt from the log. */
+  public static void logWriteFailure(Path file, IOException failure) {
+    RecoveredFailures.logFileError(
+        "cannot store the index of a segment, so the next load scans the segment again",
+        file,
+        failure);
+  }
+
   /** Returns the segment index, which loads its blocks from these files. */
   public SegmentIndex index() {
     return summary.withBlocks(new StoredBlocks(this, blocks.count(), memory.blocks()));
@@ -235,7 +244,7 @@ public final class IndexFiles {
           new TimelineFile(timelinePath, key).upgrade(summary, blocks, timeline);
         }
       } catch (IOException e) {
-        // The disk may be full. The timeline is still usable, and the next load scans again.
+        logWriteFailure(timelinePath, e);
       }
     }
     return timeline;
@@ -326,7 +335,7 @@ public final class IndexFiles {
           hasTimelineFile = true;
         }
       } catch (IOException e) {
-        // The disk may be full. The next load scans the log again.
+        logWriteFailure(blockIndexPath, e);
       }
     }
   }

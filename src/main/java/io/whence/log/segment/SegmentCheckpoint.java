@@ -265,7 +265,7 @@ final class SegmentCheckpoint {
     try {
       timelineFile.upgrade(blockContents.index(), summaryOf(blockContents), timeline);
     } catch (IOException e) {
-      // The disk may be full. The next startup scans the segment again.
+      IndexFiles.logWriteFailure(log.path(), e);
     }
   }
 

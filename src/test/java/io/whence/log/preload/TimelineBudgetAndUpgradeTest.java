@@ -10,6 +10,7 @@ import io.whence.log.index.FirstVersionFiles;
 import io.whence.log.leader.LeaderLogFixture;
 import io.whence.model.Origin;
 import io.whence.resolve.LogResolver;
+import io.whence.testkit.RecoveredFailureLog;
 import io.whence.testkit.Seeds;
 import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
@@ -148,6 +149,28 @@ class TimelineBudgetAndUpgradeTest extends PreloadFixture {
 
     log.trim(log.baseOffsets().get(1));
     assertThat(log.file(0, ".timeline.upgraded")).doesNotExist();
+  }
+
+  @Test
+  void preload_upgradedTimelinesCannotBeWritten_logsOneWarningAndServesFromMemory()
+      throws Exception {
+    LeaderLogFixture log = closedJitteredLog();
+    FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
+    Preload preload = open(loadAllOptions(1 << 20));
+    for (long base : log.baseOffsets()) {
+      Files.createDirectories(log.file(base, ".timeline.upgraded.tmp").resolve("obstacle"));
+    }
+
+    try (RecoveredFailureLog warnings = new RecoveredFailureLog()) {
+      preload.runPass(NOW_MS);
+
+      assertThat(warnings.lines())
+          .singleElement()
+          .asString()
+          .contains("cannot store the index", ".timeline");
+    }
+    assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
+    log.assertExact();
   }
 
   @Test
