@@ -1,5 +1,7 @@
 package io.whence.service.group;
 
+import static io.whence.v1.GroupKind.GROUP_KIND_SHARE;
+
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.DescribedGroups;
 import io.whence.commit.FetchedShareGroups;
@@ -24,6 +26,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -42,29 +46,21 @@ public final class ShareGroupLag {
   }
 
   public Uni<GetGroupLagResponse> addTo(GetGroupLagResponse response) {
-    Set<String> candidates =
-        response.getResultsList().stream()
-            .filter(ShareGroupLag::mayBeShareGroup)
-            .map(GroupLag::getGroup)
-            .collect(Collectors.toSet());
+    Set<String> candidates = names(response, ShareGroupLag::mayBeShareGroup);
     if (candidates.isEmpty()) {
       return Uni.createFrom().item(response);
     }
     GroupOffsets offsets = scope.groupOffsets(scope.source(request.getSource()));
     return offsets
         .describe(candidates, scope.brokerWait())
-        .map(
-            described ->
-                candidates.stream()
-                    .filter(name -> isShareGroup(name, described))
-                    .collect(Collectors.toSet()))
-        .chain(
-            names ->
-                names.isEmpty()
-                    ? Uni.createFrom().item(response)
-                    : offsets
-                        .fetchShareGroups(names, scope.brokerWait())
-                        .map(fetched -> replaceShareGroupResults(response, names, fetched)));
+        .chain(described -> addShareOffsets(markShareGroups(response, described), offsets));
+  }
+
+  private static Set<String> names(GetGroupLagResponse response, Predicate<GroupLag> filter) {
+    return response.getResultsList().stream()
+        .filter(filter)
+        .map(GroupLag::getGroup)
+        .collect(Collectors.toSet());
   }
 
   private static boolean mayBeShareGroup(GroupLag group) {
@@ -74,15 +70,45 @@ public final class ShareGroupLag {
     };
   }
 
-  private static boolean isShareGroup(String name, DescribedGroups described) {
-    try {
-      return described
-          .membership(name)
-          .filter(membership -> membership.kind() == GroupKind.SHARE)
-          .isPresent();
-    } catch (WhenceException e) {
-      return false; // Keep the existing result, which reports no committed offsets.
+  /**
+   * Sets the kind of each share group. A group that cannot be described fails, because reporting
+   * that it has no offsets could be wrong.
+   */
+  private GetGroupLagResponse markShareGroups(
+      GetGroupLagResponse response, DescribedGroups described) {
+    GetGroupLagResponse.Builder marked = response.toBuilder();
+    for (int i = 0; i < response.getResultsCount(); i++) {
+      GroupLag group = response.getResults(i);
+      if (mayBeShareGroup(group)) {
+        marked.setResults(i, isolate(group, () -> withShareKind(group, described)));
+      }
     }
+    return marked.build();
+  }
+
+  private static GroupLag withShareKind(GroupLag group, DescribedGroups described) {
+    return described
+        .membership(group.getGroup())
+        .filter(membership -> membership.kind() == GroupKind.SHARE)
+        .map(share -> group.toBuilder().setKind(GROUP_KIND_SHARE).build())
+        .orElse(group);
+  }
+
+  private Uni<GetGroupLagResponse> addShareOffsets(
+      GetGroupLagResponse response, GroupOffsets offsets) {
+    Set<String> names =
+        names(response, group -> mayBeShareGroup(group) && group.getKind() == GROUP_KIND_SHARE);
+    return names.isEmpty()
+        ? Uni.createFrom().item(response)
+        : offsets
+            .fetchShareGroups(names, scope.brokerWait())
+            .map(fetched -> replaceShareGroupResults(response, names, fetched));
+  }
+
+  private GroupLag isolate(GroupLag group, Supplier<GroupLag> result) {
+    String name = group.getGroup();
+    return PartitionGuard.isolateGroup(
+        scope, name, result, error -> GroupLag.newBuilder().setGroup(name).setError(error).build());
   }
 
   private GetGroupLagResponse replaceShareGroupResults(
@@ -95,12 +121,7 @@ public final class ShareGroupLag {
       if (names.contains(name)) {
         boolean allTopics = request.getQueries(i).getTopicsCount() == 0;
         replaced.setResults(
-            i,
-            PartitionGuard.isolateGroup(
-                scope,
-                name,
-                () -> result(group, fetched.offsets(name), allTopics),
-                error -> GroupLag.newBuilder().setGroup(name).setError(error).build()));
+            i, isolate(group, () -> result(group, fetched.offsets(name), allTopics)));
       }
       budget.add(replaced.getResults(i).getPartitionsCount(), FieldPath.of("queries", i));
     }
@@ -117,7 +138,7 @@ public final class ShareGroupLag {
                 .map(row -> rowsByPartition.getOrDefault(partition(row), withoutMember(row)))
                 .toList();
     return group.toBuilder()
-        .setKind(io.whence.v1.GroupKind.GROUP_KIND_SHARE)
+        .setKind(GROUP_KIND_SHARE)
         .setExists(!offsets.isEmpty())
         .clearPartitions()
         .addAllPartitions(rows)

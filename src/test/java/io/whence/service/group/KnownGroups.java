@@ -16,6 +16,7 @@ import io.whence.commit.OffsetChange;
 import io.whence.commit.ShareOffset;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.util.Collection;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.function.Consumer;
 public final class KnownGroups implements GroupOffsets {
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
   private final Map<String, List<ShareOffset>> shareGroups = new ConcurrentHashMap<>();
+  private final Map<String, WhenceException> describeFailures = new ConcurrentHashMap<>();
   private volatile Consumer<String> probe = group -> {};
 
   /** Sets a callback that runs before each read of a group. */
@@ -48,6 +50,10 @@ public final class KnownGroups implements GroupOffsets {
     groups.put(group, Commits.group(group, all));
   }
 
+  void failToDescribe(String group, WhenceException failure) {
+    describeFailures.put(group, failure);
+  }
+
   /** Adds a share group without members. */
   public void share(String group, ShareOffset... offsets) {
     shareGroups.put(group, List.of(offsets));
@@ -57,7 +63,12 @@ public final class KnownGroups implements GroupOffsets {
   public Uni<DescribedGroups> describe(Collection<String> names, BrokerWait wait) {
     Membership share = new Membership(GroupKind.SHARE, Membership.State.EMPTY, List.of());
     DescribedGroups described =
-        name -> Optional.of(share).filter(membership -> shareGroups.containsKey(name));
+        name -> {
+          if (describeFailures.containsKey(name)) {
+            throw describeFailures.get(name);
+          }
+          return Optional.of(share).filter(membership -> shareGroups.containsKey(name));
+        };
     return Uni.createFrom().item(described);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.commit.ShareOffset;
 import io.whence.grpc.GrpcCalls;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.OpenSources;
@@ -74,6 +75,17 @@ class ShareGroupLagTest {
     request.addQueriesBuilder().setGroup("jobs");
 
     assertThat(result()).isEqualTo(withoutOffsets.build());
+  }
+
+  @Test
+  void groupCannotBeDescribed_reportsTheErrorInsteadOfNoOffsets() throws IOException {
+    groups.share("jobs", offset(0, OptionalLong.of(5)));
+    groups.failToDescribe(
+        "jobs", WhenceException.of(io.whence.model.ErrorReason.LEADER_UNAVAILABLE, "timed out"));
+    request.addQueriesBuilder().setGroup("jobs");
+
+    assertThat(result().getError().getReason())
+        .isEqualTo(ErrorReason.ERROR_REASON_LEADER_UNAVAILABLE);
   }
 
   private static ShareOffset offset(int partition, OptionalLong lag) {
