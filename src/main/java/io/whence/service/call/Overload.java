@@ -2,6 +2,7 @@ package io.whence.service.call;
 
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** Creates {@code OVERLOADED} errors with a retry delay. */
@@ -28,11 +29,17 @@ public final class Overload {
    * Thrown to reject a whole call because of overload. The dispatcher counts the rejection in the
    * metrics, and converts it to an error with a retry delay.
    */
-  public static final class Rejection extends RuntimeException {
+  public static final class Rejection extends RejectedExecutionException {
     private static final long serialVersionUID = 1L;
 
     Rejection(String reason) {
-      super(reason, null, false, false);
+      super(reason);
+    }
+
+    /** Skips the stack trace, because an overloaded server creates many rejections. */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+      return this;
     }
   }
 }
