@@ -5,14 +5,9 @@ import io.whence.cli.output.Plurals;
 import io.whence.cli.output.ScanSize;
 import io.whence.v1.BoundedResult;
 import io.whence.v1.OffsetRange;
-import io.whence.v1.TimestampAnswer;
-import io.whence.v1.TimestampQueryResult;
-import io.whence.v1.WindowAnswer;
-import io.whence.v1.WindowQueryResult;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Finds the bounded results in a lookup response and describes them to the user. A "bounded" result
@@ -22,19 +17,9 @@ import java.util.stream.Stream;
 final class BoundedResults {
   private BoundedResults() {}
 
-  static Map<Integer, BoundedResult> of(TimestampQueryResult result) {
+  static Map<Integer, BoundedResult> byPartition(List<ResultView> results) {
     Map<Integer, BoundedResult> bounded = new TreeMap<>();
-    result.getAnswersList().stream()
-        .filter(TimestampAnswer::hasBounded)
-        .forEach(answer -> bounded.put(answer.getPartition(), answer.getBounded()));
-    return bounded;
-  }
-
-  static Map<Integer, BoundedResult> of(WindowQueryResult result) {
-    Map<Integer, BoundedResult> bounded = new TreeMap<>();
-    result.getAnswersList().stream()
-        .filter(WindowAnswer::hasBounded)
-        .forEach(answer -> bounded.put(answer.getPartition(), answer.getBounded()));
+    results.forEach(result -> result.bounded().ifPresent(b -> bounded.put(result.partition(), b)));
     return bounded;
   }
 
@@ -47,8 +32,7 @@ final class BoundedResults {
   }
 
   /** Prints a single note that summarizes the bounded results of all queries, if there are any. */
-  static void printSummaryNote(Stream<Map<Integer, BoundedResult>> queries, OutputOptions output) {
-    List<BoundedResult> results = queries.flatMap(query -> query.values().stream()).toList();
+  static void printSummaryNote(List<BoundedResult> results, OutputOptions output) {
     if (results.isEmpty()) {
       return;
     }

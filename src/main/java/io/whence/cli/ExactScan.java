@@ -47,8 +47,7 @@ record ExactScan(Client client, OutputOptions output) {
           withAbsoluteTime(request.getQueries(i).getPosition(), result.getTargetTimestampMs());
       resumeUntilExact(
           result.getTopic(),
-          () -> BoundedResults.of(result.build()),
-          () -> findPartitionsOverBudget(result.build()),
+          () -> ResultView.of(result),
           request.getScan(),
           (partitions, scan) -> {
             ResolveTimestampRequest nextRequest =
@@ -86,8 +85,7 @@ record ExactScan(Client client, OutputOptions output) {
     for (WindowQueryResult.Builder result : response.getResultsBuilderList()) {
       resumeUntilExact(
           result.getTopic(),
-          () -> BoundedResults.of(result.build()),
-          () -> findPartitionsOverBudget(result.build()),
+          () -> ResultView.of(result),
           request.getScan(),
           (partitions, scan) -> {
             ResolveWindowRequest nextRequest =
@@ -122,18 +120,17 @@ record ExactScan(Client client, OutputOptions output) {
 
   private void resumeUntilExact(
       String topic,
-      Supplier<Map<Integer, BoundedResult>> boundedResults,
-      Supplier<List<Integer>> partitionsOverBudget,
+      Supplier<List<ResultView>> results,
       ScanOptions initialOptions,
       BiConsumer<List<Integer>, ScanOptions> sendRequest) {
-    ScanOptions scan = retryOverBudget(partitionsOverBudget, initialOptions, sendRequest);
+    ScanOptions scan = retryOverBudget(results, initialOptions, sendRequest);
     long total = 1;
     long minRemaining = Long.MAX_VALUE;
     int stalledRequests = 0;
     try {
-      for (Map<Integer, BoundedResult> pending = boundedResults.get();
+      for (Map<Integer, BoundedResult> pending = BoundedResults.byPartition(results.get());
           !pending.isEmpty();
-          pending = boundedResults.get()) {
+          pending = BoundedResults.byPartition(results.get())) {
         long remaining =
             pending.values().stream().mapToLong(BoundedResult::getRemainingOffsets).sum();
         stalledRequests = remaining < minRemaining ? 0 : stalledRequests + 1;
@@ -150,10 +147,10 @@ record ExactScan(Client client, OutputOptions output) {
         minRemaining = Math.min(minRemaining, remaining);
         total = Math.max(total, remaining);
         showProgress(topic, remaining, total);
-        int overBudgetCount = partitionsOverBudget.get().size();
+        int overBudgetCount = partitionsOverBudget(results.get()).size();
         sendRequest.accept(List.copyOf(pending.keySet()), withResumeTokens(scan, pending));
-        if (partitionsOverBudget.get().size() > overBudgetCount) {
-          scan = retryOverBudget(partitionsOverBudget, scan, sendRequest);
+        if (partitionsOverBudget(results.get()).size() > overBudgetCount) {
+          scan = retryOverBudget(results, scan, sendRequest);
         }
       }
     } finally {
@@ -167,14 +164,14 @@ record ExactScan(Client client, OutputOptions output) {
    * subsequent requests.
    */
   private static ScanOptions retryOverBudget(
-      Supplier<List<Integer>> partitionsOverBudget,
+      Supplier<List<ResultView>> results,
       ScanOptions initialOptions,
       BiConsumer<List<Integer>, ScanOptions> sendRequest) {
     ScanOptions scan = initialOptions;
     int previousFailureCount = Integer.MAX_VALUE;
-    for (List<Integer> failedPartitions = partitionsOverBudget.get();
+    for (List<Integer> failedPartitions = partitionsOverBudget(results.get());
         !failedPartitions.isEmpty() && failedPartitions.size() < previousFailureCount;
-        failedPartitions = partitionsOverBudget.get()) {
+        failedPartitions = partitionsOverBudget(results.get())) {
       previousFailureCount = failedPartitions.size();
       scan = initialOptions.toBuilder().setMaxBytes(ScanBudgetOption.MAX_BYTES).build();
       sendRequest.accept(failedPartitions, scan);
@@ -204,17 +201,10 @@ record ExactScan(Client client, OutputOptions output) {
         .toList();
   }
 
-  private static List<Integer> findPartitionsOverBudget(TimestampQueryResult result) {
-    return result.getAnswersList().stream()
-        .filter(answer -> ScanBudgetOption.wasExceeded(answer.getError()))
-        .map(TimestampAnswer::getPartition)
-        .toList();
-  }
-
-  private static List<Integer> findPartitionsOverBudget(WindowQueryResult result) {
-    return result.getAnswersList().stream()
-        .filter(answer -> ScanBudgetOption.wasExceeded(answer.getError()))
-        .map(WindowAnswer::getPartition)
+  private static List<Integer> partitionsOverBudget(List<ResultView> results) {
+    return results.stream()
+        .filter(result -> ScanBudgetOption.wasExceeded(result.error()))
+        .map(ResultView::partition)
         .toList();
   }
 

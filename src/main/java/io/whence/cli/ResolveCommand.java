@@ -12,7 +12,6 @@ import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
 import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
@@ -136,18 +135,10 @@ final class ResolveCommand implements Callable<Integer> {
                 result -> table.print(response, result, query.isolationLabel(), position.note()));
       }
     }
-    // A "bounded" result may be incomplete, because the server stopped its scan early.
-    BoundedResults.printSummaryNote(
-        response.getResultsList().stream().map(BoundedResults::of), output);
-    output.warnAboutDeletedRecords(partitionsWithDeletedRecords(response));
-    for (TimestampQueryResult result : response.getResultsList()) {
-      result.getAnswersList().stream()
-          .filter(TimestampAnswer::hasCompactionCheckAgeMs)
-          .forEach(
-              answer ->
-                  stalenessNotes.addCompactedPartition(
-                      result.getTopic(), answer.getPartition(), answer.getCompactionCheckAgeMs()));
-    }
+    ResultView.report(
+        response.getResultsList().stream().flatMap(r -> ResultView.of(r).stream()).toList(),
+        stalenessNotes,
+        output);
     stalenessNotes.print(output);
     tally.printFailures(output);
     return tally.exitCode();
@@ -168,19 +159,5 @@ final class ResolveCommand implements Callable<Integer> {
               .setPosition(target));
     }
     return request.build();
-  }
-
-  /**
-   * Returns the partitions in which deleted records could have changed the result, which the server
-   * reports with the {@code start_cut} flag.
-   */
-  private static PartitionSet partitionsWithDeletedRecords(ResolveTimestampResponse response) {
-    PartitionSet partitions = new PartitionSet();
-    for (TimestampQueryResult result : response.getResultsList()) {
-      result.getAnswersList().stream()
-          .filter(TimestampAnswer::getStartCut)
-          .forEach(answer -> partitions.add(result.getTopic(), answer.getPartition()));
-    }
-    return partitions;
   }
 }

@@ -14,7 +14,6 @@ import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
 import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
@@ -22,7 +21,6 @@ import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.TopicPartitions;
-import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQuery;
 import io.whence.v1.WindowQueryResult;
 import java.util.concurrent.Callable;
@@ -47,6 +45,8 @@ final class WindowCommand implements Callable<Integer> {
   @Mixin private LatenessOption lateness = new LatenessOption();
   @Mixin private WindowOptions period = new WindowOptions();
 
+  private final StalenessNotes stalenessNotes = new StalenessNotes();
+
   @Override
   public Integer call() {
     Window window = period.parse(times);
@@ -65,31 +65,15 @@ final class WindowCommand implements Callable<Integer> {
       }
       window.notes().forEach(output::info);
       int exitCode = print(response, display);
-      stalenessNotes(request, response, callDurationMs).print(output);
+      for (WindowQueryResult result : response.getResultsList()) {
+        if (request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0) {
+          stalenessNotes.checkPartitionListAge(
+              result.getTopic(), result.getPartitionListAgeMs(), callDurationMs);
+        }
+      }
+      stalenessNotes.print(output);
       return exitCode;
     }
-  }
-
-  /**
-   * Collects warnings for results that may be outdated because of an old partition list or recent
-   * log compaction.
-   */
-  private static StalenessNotes stalenessNotes(
-      ResolveWindowRequest request, ResolveWindowResponse response, long callDurationMs) {
-    StalenessNotes notes = new StalenessNotes();
-    for (WindowQueryResult result : response.getResultsList()) {
-      if (request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0) {
-        notes.checkPartitionListAge(
-            result.getTopic(), result.getPartitionListAgeMs(), callDurationMs);
-      }
-      result.getAnswersList().stream()
-          .filter(WindowAnswer::hasCompactionCheckAgeMs)
-          .forEach(
-              answer ->
-                  notes.addCompactedPartition(
-                      result.getTopic(), answer.getPartition(), answer.getCompactionCheckAgeMs()));
-    }
-    return notes;
   }
 
   private int print(ResolveWindowResponse response, TimeDisplay display) {
@@ -110,9 +94,10 @@ final class WindowCommand implements Callable<Integer> {
             .forEach(result -> table.print(response.getSource(), result, query.isolationLabel()));
       }
     }
-    BoundedResults.printSummaryNote(
-        response.getResultsList().stream().map(BoundedResults::of), output);
-    output.warnAboutDeletedRecords(partitionsWithDeletedRecords(response));
+    ResultView.report(
+        response.getResultsList().stream().flatMap(r -> ResultView.of(r).stream()).toList(),
+        stalenessNotes,
+        output);
     tally.printFailures(output);
     return tally.exitCode();
   }
@@ -138,19 +123,5 @@ final class WindowCommand implements Callable<Integer> {
               .setTo(window.to()));
     }
     return request.build();
-  }
-
-  /**
-   * Returns the partitions in which records of the window may already have been deleted. The server
-   * marks these partitions with the {@code start_cut} flag.
-   */
-  private static PartitionSet partitionsWithDeletedRecords(ResolveWindowResponse response) {
-    PartitionSet partitions = new PartitionSet();
-    for (WindowQueryResult result : response.getResultsList()) {
-      result.getAnswersList().stream()
-          .filter(WindowAnswer::getStartCut)
-          .forEach(answer -> partitions.add(result.getTopic(), answer.getPartition()));
-    }
-    return partitions;
   }
 }

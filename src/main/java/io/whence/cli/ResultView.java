@@ -1,0 +1,71 @@
+package io.whence.cli;
+
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.StalenessNotes;
+import io.whence.v1.BoundedResult;
+import io.whence.v1.PartitionError;
+import io.whence.v1.TimestampQueryResultOrBuilder;
+import io.whence.v1.WindowQueryResultOrBuilder;
+import java.util.List;
+import java.util.Optional;
+
+/** The fields that the timestamp result and the window result of a partition have in common. */
+record ResultView(
+    String topic,
+    int partition,
+    PartitionError error,
+    Optional<BoundedResult> bounded,
+    boolean affectedByDeletion,
+    Optional<Long> compactionCheckAgeMs) {
+
+  static List<ResultView> of(TimestampQueryResultOrBuilder result) {
+    return result.getAnswersList().stream()
+        .map(
+            answer ->
+                new ResultView(
+                    result.getTopic(),
+                    answer.getPartition(),
+                    answer.getError(),
+                    ifSet(answer.hasBounded(), answer.getBounded()),
+                    answer.getStartCut(),
+                    ifSet(answer.hasCompactionCheckAgeMs(), answer.getCompactionCheckAgeMs())))
+        .toList();
+  }
+
+  static List<ResultView> of(WindowQueryResultOrBuilder result) {
+    return result.getAnswersList().stream()
+        .map(
+            answer ->
+                new ResultView(
+                    result.getTopic(),
+                    answer.getPartition(),
+                    answer.getError(),
+                    ifSet(answer.hasBounded(), answer.getBounded()),
+                    answer.getStartCut(),
+                    ifSet(answer.hasCompactionCheckAgeMs(), answer.getCompactionCheckAgeMs())))
+        .toList();
+  }
+
+  private static <T> Optional<T> ifSet(boolean isSet, T value) {
+    return isSet ? Optional.of(value) : Optional.empty();
+  }
+
+  /**
+   * Prints the notes about bounded results and deleted records, and adds the compacted partitions
+   * to {@code staleness}.
+   */
+  static void report(List<ResultView> results, StalenessNotes staleness, OutputOptions output) {
+    BoundedResults.printSummaryNote(
+        results.stream().flatMap(result -> result.bounded.stream()).toList(), output);
+    PartitionSet affected = new PartitionSet();
+    for (ResultView result : results) {
+      if (result.affectedByDeletion) {
+        affected.add(result.topic, result.partition);
+      }
+      result.compactionCheckAgeMs.ifPresent(
+          ageMs -> staleness.addCompactedPartition(result.topic, result.partition, ageMs));
+    }
+    output.warnAboutDeletedRecords(affected);
+  }
+}
