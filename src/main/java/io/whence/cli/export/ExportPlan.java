@@ -84,7 +84,7 @@ final class ExportPlan {
 
   /** Returns a map key for the range's partition: a copy of the range with its offsets cleared. */
   static ExportRange partitionKey(ExportRange range) {
-    return range.toBuilder().clearStartOffset().clearEndOffset().build();
+    return range.toBuilder().clearStartOffset().clearEndOffset().clearLastLeaderEpoch().build();
   }
 
   /** Returns whether the window is open at both ends, so that it selects whole logs. */
