@@ -18,7 +18,7 @@ import io.whence.v1.RecordHeader;
 record ReplayRecord(int partition, RecordData data, String location) {
   static final int NO_PARTITION = -1;
 
-  private static final String ORIGIN_HEADER = "whence.origin";
+  static final String ORIGIN_HEADER = "whence.origin";
 
   /** Returns the value of the origin header for a record that was read from a topic. */
   static String origin(String topic, int partition, long offset) {

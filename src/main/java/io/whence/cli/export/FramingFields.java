@@ -1,0 +1,57 @@
+package io.whence.cli.export;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.whence.v1.DecodedData;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.RecordHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** The fields of a decoded export with which a replay restores the framing of a key or value. */
+final class FramingFields {
+  private FramingFields() {}
+
+  /** Writes the fields for the "key" or "value" of a record, which must have been decoded. */
+  static void write(JsonGenerator json, String name, ReadRecord record) throws IOException {
+    DecodedData data = name.equals("key") ? record.getDecodedKey() : record.getDecodedValue();
+    if (data.getSchemaId() == 0 && data.getSchemaGuid().isEmpty()) {
+      // Without this marker, a replay would take the document for plain JSON.
+      json.writeBooleanField(name + "SchemaFile", true);
+      return;
+    }
+    // An empty prefix without a schema header comes from a server that does not report prefixes.
+    if (hasSchemaHeader(name, record.getHeadersList())
+        || !(data.getPrefix().isEmpty()
+            || data.getPrefix().equals(usualPrefix(data.getSchemaId())))) {
+      json.writeBinaryField(name + "Prefix", data.getPrefix().toByteArray());
+    }
+    if (name.equals("key")) {
+      // Encoding the same document can give other bytes, which Kafka treats as another key.
+      json.writeBinaryField("keyBytes", record.getKey().toByteArray());
+    }
+  }
+
+  /** Returns the prefix of a key or value whose line has no prefix field. */
+  static ByteString impliedPrefix(String name, int schemaId, List<RecordHeader> headers) {
+    return schemaId == 0 || has(headers, "__" + name + "_schema_id")
+        ? ByteString.EMPTY
+        : usualPrefix(schemaId);
+  }
+
+  /** Returns whether a header holds the schema ID of the "key" or "value". */
+  static boolean hasSchemaHeader(String name, List<RecordHeader> headers) {
+    return has(headers, "__" + name + "_schema_id")
+        || has(headers, "apicurio." + name + ".globalId")
+        || has(headers, "apicurio." + name + ".contentId");
+  }
+
+  private static boolean has(List<RecordHeader> headers, String key) {
+    return headers.stream().anyMatch(header -> header.hasValue() && header.getKey().equals(key));
+  }
+
+  private static ByteString usualPrefix(int schemaId) {
+    return ByteString.copyFrom(ByteBuffer.allocate(1 + Integer.BYTES).putInt(1, schemaId));
+  }
+}
