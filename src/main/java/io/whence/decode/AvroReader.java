@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.UUID;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
-import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
@@ -38,12 +37,8 @@ final class AvroReader implements PayloadReader {
   private final Schema root;
   private final Map<Schema.Field, SerializedString> encodedFieldNames = new IdentityHashMap<>();
 
-  /** Parses the referenced schemas, which must be in dependency order, and then the main schema. */
-  AvroReader(String schema, Iterable<String> references) {
-    Schema.Parser parser =
-        new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
-    references.forEach(parser::parse);
-    root = parser.parse(schema);
+  AvroReader(Schema root) {
+    this.root = root;
     encodeNames(root);
   }
 
@@ -64,16 +59,20 @@ final class AvroReader implements PayloadReader {
   }
 
   @Override
-  public void read(FramedPayload frame, JsonGenerator json) throws IOException {
-    if (root.getType() == Schema.Type.BYTES && root.getLogicalType() == null) {
-      // Confluent's serializers omit the length of a top-level byte array.
-      json.writeBinary(frame.data(), frame.payloadOffset(), frame.payloadLength());
+  public void read(FramedPayload frame, JsonGenerator json, boolean tagUnions) throws IOException {
+    if (frame.isAvroJson()) {
+      new JsonPayloadReader().read(frame, json, tagUnions);
       return;
     }
     BinaryDecoder input =
         DecoderFactory.get()
             .binaryDecoder(frame.data(), frame.payloadOffset(), frame.payloadLength(), null);
-    new Conversion(frame.data(), input, json).convertValue(root);
+    Conversion conversion = new Conversion(frame.data(), input, json, tagUnions);
+    if (root.getType() == Schema.Type.BYTES && frame.omitsByteArrayLength()) {
+      conversion.convertBytes(frame.payloadLength(), root);
+    } else {
+      conversion.convertValue(root);
+    }
     if (!input.isEnd()) {
       throw new IOException("the payload has bytes after the end of the value");
     }
@@ -84,11 +83,13 @@ final class AvroReader implements PayloadReader {
     private final byte[] data;
     private final BinaryDecoder input;
     private final JsonGenerator json;
+    private final boolean tagUnions;
 
-    Conversion(byte[] data, BinaryDecoder input, JsonGenerator json) {
+    Conversion(byte[] data, BinaryDecoder input, JsonGenerator json, boolean tagUnions) {
       this.data = data;
       this.input = input;
       this.json = json;
+      this.tagUnions = tagUnions;
     }
 
     void convertValue(Schema schema) throws IOException {
@@ -106,7 +107,7 @@ final class AvroReader implements PayloadReader {
         case BYTES -> convertBytes(checkedLength(input.readLong()), schema);
         case FIXED -> convertBytes(checkedLength(schema.getFixedSize()), schema);
         case ENUM -> json.writeString(readIndexAndSelect(schema.getEnumSymbols(), "enum"));
-        case UNION -> convertValue(readIndexAndSelect(schema.getTypes(), "union"));
+        case UNION -> convertUnion(schema);
         case ARRAY -> convertArray(schema.getElementType());
         case MAP -> convertMap(schema.getValueType());
         case RECORD -> {
@@ -117,6 +118,20 @@ final class AvroReader implements PayloadReader {
           }
           json.writeEndObject();
         }
+      }
+    }
+
+    private void convertUnion(Schema union) throws IOException {
+      Schema branch = readIndexAndSelect(union.getTypes(), "union");
+      if (tagUnions
+          && branch.getType() != Schema.Type.NULL
+          && union.getTypes().size() > (union.isNullable() ? 2 : 1)) {
+        json.writeStartObject();
+        json.writeFieldName(branch.getFullName());
+        convertValue(branch);
+        json.writeEndObject();
+      } else {
+        convertValue(branch);
       }
     }
 
@@ -182,7 +197,7 @@ final class AvroReader implements PayloadReader {
       }
     }
 
-    private void convertBytes(int length, Schema schema) throws IOException {
+    void convertBytes(int length, Schema schema) throws IOException {
       int offset = skip(length);
       ByteBuffer bytes = ByteBuffer.wrap(data, offset, length);
       LogicalType type = schema.getLogicalType();

@@ -3,12 +3,23 @@ package io.whence.decode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of decoding a key or value that has a schema ID. Either {@code json} is non-null or
+ * The result of decoding a key or value that has a schema. Either {@code json} is non-null or
  * {@code error} is non-empty, but not both. Immutable; callers must not modify the array.
  *
- * @param schema the schema ID, or null if the record header that contains the ID is malformed
+ * @param schema the schema ID, or null if the data has none that can be read
  * @param json a compact UTF-8 document
  * @param error the reason why decoding failed, or an empty string if it succeeded
+ * @param messageType the full name of the Protobuf message type, or an empty string
+ * @param prefixLength the number of bytes before the payload, or 0 if decoding failed
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record Decoded(@Nullable SchemaId schema, byte @Nullable [] json, String error) {}
+public record Decoded(
+    @Nullable SchemaId schema,
+    byte @Nullable [] json,
+    String error,
+    String messageType,
+    int prefixLength) {
+  static Decoded failure(@Nullable SchemaId schema, String error) {
+    return new Decoded(schema, null, error, "", 0);
+  }
+}

@@ -32,14 +32,17 @@ public final class EventTimeExtractor {
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
           .build();
 
+  private final String topic;
   private final EventTimeSpec spec;
   private final Optional<RecordDecoder> decoder;
   private final JsonPointer pointer;
   private final EventTimeParser timeParser;
 
-  public EventTimeExtractor(EventTimeSpec spec, Optional<RecordDecoder> decoder) {
+  public EventTimeExtractor(String topic, EventTimeSpec spec, Optional<RecordDecoder> decoder) {
+    this.topic = topic;
     this.spec = spec;
-    this.decoder = decoder;
+    // One pointer then addresses a field in every branch of a union.
+    this.decoder = decoder.map(original -> original.withTaggedUnions(false));
     pointer = spec.part() == Part.HEADER ? JsonPointer.empty() : JsonPointer.compile(spec.path());
     timeParser = new EventTimeParser(spec.unit(), spec.zone());
   }
@@ -69,7 +72,9 @@ public final class EventTimeExtractor {
           : fromJson(data);
     }
     Optional<Decoded> decoded =
-        inKey ? decoder.get().decodeKey(data, headers) : decoder.get().decodeValue(data, headers);
+        inKey
+            ? decoder.get().decodeKey(topic, data, headers)
+            : decoder.get().decodeValue(topic, data, headers);
     byte[] json = decoded.isPresent() ? decoded.get().json() : data;
     return json == null ? Unusable.UNDECODABLE : fromJson(json);
   }

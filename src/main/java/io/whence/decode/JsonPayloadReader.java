@@ -15,7 +15,7 @@ final class JsonPayloadReader implements PayloadReader {
   private static final JsonFactory JSON_FACTORY = new JsonFactory();
 
   @Override
-  public void read(FramedPayload frame, JsonGenerator json) throws IOException {
+  public void read(FramedPayload frame, JsonGenerator json, boolean tagUnions) throws IOException {
     try (JsonParser parser =
         JSON_FACTORY.createParser(frame.data(), frame.payloadOffset(), frame.payloadLength())) {
       do {

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -60,53 +61,78 @@ final class ProtobufFiles {
           .map(Descriptor::getFile)
           .toList();
 
+  private static final int MAX_LISTED_TYPES = 10;
+  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]++={0,2}");
+
   private final Map<String, FileDescriptor> files = new HashMap<>();
   private final Map<String, Descriptor> messages = new HashMap<>();
+  private final Map<String, String> unbuiltReferences;
   private final FileDescriptor root;
 
   /**
-   * Builds the descriptors from base64-encoded {@code FileDescriptorProto} messages. The references
-   * are keyed by import name and must be in dependency order.
+   * Builds the descriptors. Each schema is .proto text or a base64-encoded {@code
+   * FileDescriptorProto}, and the references are keyed by import name.
    */
   ProtobufFiles(String schema, Map<String, String> references) throws IOException {
+    unbuiltReferences = new HashMap<>(references);
     BUILT_IN.forEach(this::add);
     add(com.google.type.CalendarPeriod.getDescriptor().getFile());
     add(com.google.type.DayOfWeek.getDescriptor().getFile());
     add(com.google.type.Month.getDescriptor().getFile());
-    buildDescriptor(confluentDecimal("confluent/type/decimal.proto"));
-    buildDescriptor(confluentDecimal("confluent/types/decimal.proto"));
-    for (Map.Entry<String, String> reference : references.entrySet()) {
-      buildDescriptor(parse(reference.getValue()).setName(reference.getKey()));
+    link(confluentDecimal("confluent/type/decimal.proto"), false);
+    link(confluentDecimal("confluent/types/decimal.proto"), false);
+    for (String name : references.keySet()) {
+      buildReference(name);
     }
-    root = buildDescriptor(parse(schema));
+    root = build(Optional.empty(), schema);
   }
 
-  private static FileDescriptorProto.Builder parse(String schema) throws IOException {
-    try {
-      return FileDescriptorProto.newBuilder().mergeFrom(Base64.getDecoder().decode(schema.strip()));
-    } catch (IllegalArgumentException e) {
-      throw new IOException(
-          "the registry ignored format=serialized and returned .proto text; upgrade the registry",
-          e);
+  private void buildReference(String name) throws IOException {
+    String schema = unbuiltReferences.remove(name);
+    if (schema != null) {
+      build(Optional.of(name), schema);
     }
+  }
+
+  private FileDescriptor build(Optional<String> name, String schema) throws IOException {
+    boolean compiled = BASE64.matcher(schema.strip()).matches();
+    FileDescriptorProto.Builder file =
+        compiled
+            ? FileDescriptorProto.newBuilder().mergeFrom(Base64.getDecoder().decode(schema.strip()))
+            : ProtoTextParser.parse(name.orElse("schema"), schema);
+    name.ifPresent(file::setName);
+    for (String imported : file.getDependencyList()) {
+      buildReference(imported);
+    }
+    return link(file, compiled);
   }
 
   /**
-   * Builds a file descriptor. Imports that only define options, such as confluent/meta.proto, may
-   * remain unresolved.
+   * Resolves a file's types. Imports that only define options, such as confluent/meta.proto, may be
+   * missing. Unless the file was compiled, every type that a field uses must be defined.
    */
-  private FileDescriptor buildDescriptor(FileDescriptorProto.Builder file) throws IOException {
+  private FileDescriptor link(FileDescriptorProto.Builder file, boolean compiled)
+      throws IOException {
     List<FileDescriptor> imports = new ArrayList<>();
-    for (String name : file.getDependencyList()) {
-      if (files.containsKey(name)) {
-        imports.add(files.get(name));
-      }
-    }
+    List<String> missing = new ArrayList<>();
     try {
+      for (String name : file.getDependencyList()) {
+        FileDescriptor imported = files.get(name);
+        if (imported == null) {
+          missing.add(name);
+          imported =
+              FileDescriptor.buildFrom(
+                  FileDescriptorProto.newBuilder().setName(name).build(), new FileDescriptor[0]);
+        }
+        imports.add(imported);
+      }
       return add(
-          FileDescriptor.buildFrom(file.build(), imports.toArray(FileDescriptor[]::new), true));
+          FileDescriptor.buildFrom(file.build(), imports.toArray(FileDescriptor[]::new), compiled));
     } catch (DescriptorValidationException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new IOException(
+          e.getMessage()
+              + (missing.isEmpty() ? "" : " Missing imports: " + String.join(", ", missing)),
+          e);
     }
   }
 
@@ -152,7 +178,9 @@ final class ProtobufFiles {
   }
 
   private static Descriptor child(List<Descriptor> candidates, int index) throws IOException {
-    if (index < 0 || index >= candidates.size()) {
+    if (index < 0
+        || index >= candidates.size()
+        || candidates.get(index).getOptions().getMapEntry()) {
       throw new IOException("the message index " + index + " is not in the schema");
     }
     return candidates.get(index);
@@ -160,5 +188,44 @@ final class ProtobufFiles {
 
   Optional<Descriptor> message(String fullName) {
     return Optional.ofNullable(messages.get(fullName));
+  }
+
+  List<Descriptor> topLevelMessages() {
+    return root.getMessageTypes();
+  }
+
+  /** Finds a message type by its name in the schema's package, full name or unique last parts. */
+  Optional<Descriptor> find(String name) {
+    return message(root.getPackage() + "." + name)
+        .or(() -> message(name.startsWith(".") ? name.substring(1) : name))
+        .or(
+            () -> {
+              List<Descriptor> matches =
+                  messages.values().stream()
+                      .filter(type -> type.getFile().equals(root))
+                      .filter(type -> type.getFullName().endsWith("." + name))
+                      .toList();
+              return matches.size() == 1 ? Optional.of(matches.get(0)) : Optional.empty();
+            });
+  }
+
+  /** Returns the type that {@link #find} finds or, for an empty name, the only top-level one. */
+  Descriptor select(String name) throws IOException {
+    List<Descriptor> choices = topLevelMessages();
+    Optional<Descriptor> type =
+        name.isEmpty() && choices.size() == 1 ? Optional.of(choices.get(0)) : find(name);
+    if (type.isPresent()) {
+      return type.get();
+    } else if (choices.isEmpty()) {
+      throw new IOException("the schema defines no message type");
+    }
+    throw new ValueSchema.MessageTypeException(
+        "the message type is %s; the schema has %s%s"
+            .formatted(
+                name.isEmpty() ? "not specified" : "unknown or ambiguous",
+                String.join(
+                    ", ",
+                    choices.stream().limit(MAX_LISTED_TYPES).map(Descriptor::getFullName).toList()),
+                choices.size() > MAX_LISTED_TYPES ? " and more" : ""));
   }
 }

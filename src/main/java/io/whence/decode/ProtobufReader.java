@@ -38,9 +38,13 @@ final class ProtobufReader implements PayloadReader {
     this.files = files;
   }
 
+  ProtobufFiles files() {
+    return files;
+  }
+
   @Override
-  public void read(FramedPayload frame, JsonGenerator json) throws IOException {
-    Descriptor type = files.message(frame.readMessageIndexes());
+  public void read(FramedPayload frame, JsonGenerator json, boolean tagUnions) throws IOException {
+    Descriptor type = frame.readMessageType(files);
     if (frame.payloadLength() > MAX_PAYLOAD_BYTES) {
       throw new IOException(
           "the payload exceeds " + MAX_PAYLOAD_BYTES + " bytes; increase the heap (-Xmx)");

@@ -6,24 +6,34 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import io.whence.model.WhenceException;
 import io.whence.record.SourceRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes record keys and values to JSON, using the writer's schema from a Schema Registry. A
- * schema that is not cached is fetched with a blocking request, so never call this on an event
- * loop. Every method throws {@code REGISTRY_UNAVAILABLE} if that request fails. Thread-safe.
+ * Decodes record keys and values to JSON, using the writer's schema from a Schema Registry or a
+ * {@link ValueSchema}. A schema that is not cached is fetched with a blocking request, so never
+ * call this on an event loop. Every method throws {@code REGISTRY_UNAVAILABLE} if that request
+ * fails. Thread-safe.
  */
 public final class RecordDecoder {
-  private static final String KEY_HEADER = "__key_schema_id";
-  private static final String VALUE_HEADER = "__value_schema_id";
+  private static final Decoded AWS_GLUE =
+      Decoded.failure(
+          null,
+          "the data has AWS Glue's framing, which is not supported; export it with --base64 and"
+              + " decode it with Glue's deserializer");
+  private static final Decoded NEEDS_APICURIO =
+      Decoded.failure(
+          null,
+          "the schema ID is in an Apicurio header; use that registry, with a URL that ends in"
+              + " /apis/ccompat/v7");
   private static final int MAX_DEPTH = 100;
   private static final long MAX_JSON_BYTES =
       Math.max(1 << 20, Math.min(16 << 20, Runtime.getRuntime().maxMemory() >> 5));
@@ -36,14 +46,36 @@ public final class RecordDecoder {
           .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
           .build();
 
-  private final SchemaCache schemas;
+  private final @Nullable SchemaCache schemas;
+  private final ApicurioIds apicurioIds;
+  private final @Nullable ValueSchema valueSchema;
+  private final boolean tagUnions;
+  private final Consumer<SchemaId> onMissingSchema;
 
   public RecordDecoder(RegistrySettings registry) {
-    this(new SchemaCache(new RegistryClient(registry)::get));
+    this(new SchemaCache(new RegistryClient(registry)::get), registry.apicurioIds);
   }
 
-  RecordDecoder(SchemaCache schemas) {
+  RecordDecoder(@Nullable SchemaCache schemas, ApicurioIds apicurioIds) {
+    this(schemas, apicurioIds, null, false, id -> {});
+  }
+
+  private RecordDecoder(
+      @Nullable SchemaCache schemas,
+      ApicurioIds apicurioIds,
+      @Nullable ValueSchema valueSchema,
+      boolean tagUnions,
+      Consumer<SchemaId> onMissingSchema) {
     this.schemas = schemas;
+    this.apicurioIds = apicurioIds;
+    this.valueSchema = valueSchema;
+    this.tagUnions = tagUnions;
+    this.onMissingSchema = onMissingSchema;
+  }
+
+  /** Returns a decoder that decodes nothing until it is given a {@link ValueSchema}. */
+  public static RecordDecoder withoutRegistry() {
+    return new RecordDecoder(null, ApicurioIds.NONE);
   }
 
   /**
@@ -51,64 +83,166 @@ public final class RecordDecoder {
    * that decoder on shared threads, so that an unresponsive registry cannot keep them blocked.
    */
   public RecordDecoder withBackoff() {
-    return new RecordDecoder(schemas.withBackoff());
+    SchemaCache own = schemas == null ? null : schemas.withBackoff();
+    return new RecordDecoder(own, apicurioIds, valueSchema, tagUnions, onMissingSchema);
   }
 
-  /** Decodes a key. Returns empty if the key is null or has no schema ID. */
-  public Optional<Decoded> decodeKey(byte @Nullable [] key, List<SourceRecord.Header> headers) {
-    return decode(key, headers, KEY_HEADER);
+  /** Returns a decoder that uses a schema for the values that the registry does not decode. */
+  public RecordDecoder withValueSchema(ValueSchema schema) {
+    return new RecordDecoder(schemas, apicurioIds, schema, tagUnions, onMissingSchema);
   }
 
-  /** Decodes a value. Returns empty if the value is null or has no schema ID. */
-  public Optional<Decoded> decodeValue(byte @Nullable [] value, List<SourceRecord.Header> headers) {
-    return decode(value, headers, VALUE_HEADER);
+  /** Returns a decoder that does or does not write Avro unions as {@code {"BRANCH": value}}. */
+  public RecordDecoder withTaggedUnions(boolean tagged) {
+    return new RecordDecoder(schemas, apicurioIds, valueSchema, tagged, onMissingSchema);
   }
 
-  /** Returns whether decoding a key or value needs a registry. */
-  static boolean hasSchemaId(byte[] data, List<SourceRecord.Header> headers, boolean isKey) {
-    for (SourceRecord.Header header : headers) {
-      if (header.value() != null && header.key().equals(isKey ? KEY_HEADER : VALUE_HEADER)) {
-        return true;
-      }
-    }
-    return FramedPayload.ofPrefix(data).isPresent();
+  /** Returns a decoder that reports the ID of each record whose schema is unknown or unusable. */
+  public RecordDecoder withMissingSchemaListener(Consumer<SchemaId> listener) {
+    return new RecordDecoder(schemas, apicurioIds, valueSchema, tagUnions, listener);
   }
 
-  private Optional<Decoded> decode(
-      byte @Nullable [] data, List<SourceRecord.Header> headers, String headerName) {
-    if (data == null) {
+  /** Decodes a key. Returns empty if the key is null or has no schema. */
+  public Optional<Decoded> decodeKey(
+      String topic, byte @Nullable [] key, List<SourceRecord.Header> headers) {
+    return key == null ? Optional.empty() : decodeWithRegistry(topic, key, headers, true);
+  }
+
+  /** Decodes a value. Returns empty if the value is null or has no schema. */
+  public Optional<Decoded> decodeValue(
+      String topic, byte @Nullable [] value, List<SourceRecord.Header> headers) {
+    if (value == null) {
       return Optional.empty();
     }
-    // Use the last schema header. If an application forwards a record's headers and serializes the
-    // data again, the serializer appends the current schema ID.
-    for (int i = headers.size() - 1; i >= 0; i--) {
-      byte[] header = headers.get(i).value();
-      if (header != null && headers.get(i).key().equals(headerName)) {
-        return Optional.of(
-            FramedPayload.ofHeader(header, data)
-                .map(this::decode)
-                .orElseGet(
-                    () -> new Decoded(null, null, "the " + headerName + " header is malformed")));
-      }
+    // Unframed Avro can start like a schema ID. It is far less likely to also fit that schema than
+    // framed data is to fit the supplied one, so the registry comes first.
+    Optional<Decoded> registered = decodeWithRegistry(topic, value, headers, false);
+    if (valueSchema == null
+        || registered.map(Decoded::json).isPresent()
+        || FramedPayload.isAwsGlue(value)) {
+      return registered;
     }
-    return FramedPayload.ofPrefix(data).map(this::decode);
+    Decoded supplied =
+        convert(valueSchema.reader, FramedPayload.unframed(value, valueSchema.messageType));
+    if (supplied.json() != null
+        || !(registered.isPresent() || hasSchemaId(value, headers, false))) {
+      return Optional.of(supplied);
+    }
+    String other =
+        registered
+            .map(Decoded::error)
+            .orElse("it seems to have a schema ID, which needs a registry");
+    return Optional.of(
+        Decoded.failure(
+            registered.map(Decoded::schema).orElse(null), supplied.error() + "; " + other));
   }
 
-  private Decoded decode(FramedPayload frame) {
+  /** Decodes a key whose topic is not known. */
+  public Optional<Decoded> decodeKey(byte @Nullable [] key, List<SourceRecord.Header> headers) {
+    return decodeKey("", key, headers);
+  }
+
+  /** Decodes a value whose topic is not known. */
+  public Optional<Decoded> decodeValue(byte @Nullable [] value, List<SourceRecord.Header> headers) {
+    return decodeValue("", value, headers);
+  }
+
+  /**
+   * Returns the schema ID of a key or value, or of its prefix alone, as decoding reads it.
+   *
+   * @throws IOException if the header with the schema ID is malformed
+   */
+  public Optional<SchemaId> schemaId(byte[] data, List<SourceRecord.Header> headers, boolean isKey)
+      throws IOException {
+    return FramedPayload.of(data, headers, isKey, apicurioIds).map(FramedPayload::schema);
+  }
+
+  /**
+   * Fetches a schema as decoding resolves it, with all of its references. It is not cached.
+   *
+   * @throws IOException if the schema is unknown or unusable
+   */
+  public SchemaText schema(SchemaId id, String topic, boolean isKey) throws IOException {
+    if (schemas == null) {
+      throw new IOException("no registry is configured");
+    }
+    return schemas.text(id, subject(topic, isKey));
+  }
+
+  /** Returns whether a key or value has Confluent's framing, and so needs a registry. */
+  static boolean hasSchemaId(byte[] data, List<SourceRecord.Header> headers, boolean isKey) {
     try {
-      PayloadReader reader = schemas.reader(frame.schema());
+      return FramedPayload.of(data, headers, isKey, ApicurioIds.NONE).isPresent();
+    } catch (IOException malformedHeader) {
+      return true;
+    }
+  }
+
+  /** Returns the subject that Confluent's serializers use by default. */
+  private static String subject(String topic, boolean isKey) {
+    return topic + (isKey ? "-key" : "-value");
+  }
+
+  private Optional<Decoded> decodeWithRegistry(
+      String topic, byte[] data, List<SourceRecord.Header> headers, boolean isKey) {
+    Optional<Decoded> decoded = Optional.empty();
+    if (schemas != null) {
+      try {
+        SchemaCache cache = schemas;
+        decoded =
+            FramedPayload.of(data, headers, isKey, apicurioIds)
+                .map(frame -> decode(cache, frame, subject(topic, isKey)));
+      } catch (IOException e) {
+        return Optional.of(Decoded.failure(null, describe(e)));
+      }
+    }
+    if (decoded.map(Decoded::json).isPresent()) {
+      return decoded;
+    } else if (FramedPayload.isAwsGlue(data)) {
+      return Optional.of(AWS_GLUE);
+    }
+    // Apicurio's JSON Schema serializer writes plain JSON, which is readable without decoding.
+    boolean isJson = data.length > 0 && data[0] == '{';
+    return apicurioIds == ApicurioIds.NONE
+            && !isJson
+            && FramedPayload.hasApicurioHeader(headers, isKey)
+        ? Optional.of(NEEDS_APICURIO)
+        : decoded;
+  }
+
+  private Decoded decode(SchemaCache cache, FramedPayload frame, String subject) {
+    SchemaId id = Objects.requireNonNull(frame.schema());
+    try {
+      return convert(cache.reader(id, subject), frame);
+    } catch (IOException e) {
+      onMissingSchema.accept(id);
+      return failure(frame, e);
+    }
+  }
+
+  private Decoded convert(PayloadReader reader, FramedPayload frame) {
+    try {
       BoundedBuffer buffer = new BoundedBuffer(frame.payloadLength());
       try (JsonGenerator json = JSON_FACTORY.createGenerator(buffer)) {
-        reader.read(frame, json);
+        reader.read(frame, json, tagUnions);
       }
-      return new Decoded(frame.schema(), buffer.bytes.toByteArray(), "");
-    } catch (WhenceException e) {
-      throw e;
+      return new Decoded(
+          frame.schema(),
+          buffer.bytes.toByteArray(),
+          "",
+          frame.messageType(),
+          frame.payloadOffset());
     } catch (IOException | RuntimeException e) {
       // Avro and Protobuf report corrupt input with several unchecked exceptions.
-      return new Decoded(
-          frame.schema(), null, "cannot decode with " + frame.schema() + ": " + describe(e));
+      return failure(frame, e);
     }
+  }
+
+  private static Decoded failure(FramedPayload frame, Exception cause) {
+    return Decoded.failure(
+        frame.schema(),
+        "cannot decode with %s: %s"
+            .formatted(Objects.toString(frame.schema(), "the supplied schema"), describe(cause)));
   }
 
   private static String describe(Exception failure) {

@@ -2,7 +2,9 @@ package io.whence.decode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Ints;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
@@ -10,6 +12,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -26,23 +29,44 @@ import javax.net.ssl.SSLException;
 final class RegistryClient {
   static final int MAX_RESPONSE_BYTES = 4 << 20;
   private static final int TIMEOUT_MS = 5_000;
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final int MAX_RETRIES = 3;
+  private static final long FIRST_RETRY_DELAY_MS = 250;
+  private static final long MAX_RETRY_DELAY_MS = 2_000;
 
   private final RegistrySettings settings;
+
+  private record Response(int status, String body, String retryAfter) {
+    JsonElement json() {
+      try {
+        return JsonParser.parseString(body);
+      } catch (JsonParseException e) {
+        return JsonNull.INSTANCE;
+      }
+    }
+
+    JsonObject object() {
+      return json() instanceof JsonObject object ? object : new JsonObject();
+    }
+  }
 
   RegistryClient(RegistrySettings settings) {
     this.settings = settings;
   }
 
   /**
-   * Returns the schema at a path, or empty if the registry has no such schema.
+   * Returns the schema at a path, or empty if the registry has no such schema. A path of Apicurio's
+   * own API returns the same fields as the others.
    *
    * @throws WhenceException {@code REGISTRY_UNAVAILABLE} if every URL fails
+   * @throws UncheckedIOException if the registry works but cannot return this schema
    */
   Optional<JsonObject> get(String path) {
+    boolean apicurio = path.startsWith("/ids/") || path.startsWith("/groups/");
     List<String> failures = new ArrayList<>();
     for (String url : settings.urls) {
       try {
-        return request(url + path);
+        return apicurio ? getArtifact(url, path) : getSchema(url, path);
       } catch (IOException | IllegalArgumentException e) {
         failures.add(url + ": " + describe(e));
       }
@@ -53,7 +77,73 @@ final class RegistryClient {
             .formatted(path.replaceFirst("\\?.*", ""), String.join(", or at ", failures)));
   }
 
-  private Optional<JsonObject> request(String url) throws IOException {
+  private Optional<JsonObject> getSchema(String url, String path) throws IOException {
+    Response response = requestWithRetries(url + path);
+    JsonObject body = response.object();
+    if (response.status() == 200 && body.has("schema")) {
+      return Optional.of(body);
+    }
+    // The registry reports an unknown subject, version or schema with a five-digit error code. A
+    // plain 404 means that the base URL is wrong.
+    if (response.status() == 404 && String.valueOf(body.get("error_code")).matches("404\\d\\d")) {
+      return Optional.empty();
+    }
+    throw unexpected(url, response.status());
+  }
+
+  private Optional<JsonObject> getArtifact(String url, String path) throws IOException {
+    String artifact = RegistrySettings.apicurioUrl(url) + path;
+    Response content = requestWithRetries(artifact);
+    if (content.status() == 404
+        && String.valueOf(content.object().get("name")).matches("\"\\w+NotFoundException\"")) {
+      return Optional.empty();
+    } else if (content.status() != 200) {
+      throw unexpected(url, content.status());
+    }
+    // Old versions do not have references.
+    Response references = requestWithRetries(artifact + "/references");
+    if (references.status() != 200 && references.status() != 404) {
+      throw unexpected(url, references.status());
+    }
+    JsonObject schema = new JsonObject();
+    schema.addProperty("schema", content.body());
+    schema.addProperty("schemaType", SchemaText.typeOf(content.body()));
+    schema.add("references", references.json());
+    return Optional.of(schema);
+  }
+
+  /**
+   * Returns the failure of the whole registry. If the registry only rejects one schema and serves
+   * other requests, this throws instead, so that only the records of that schema fail.
+   */
+  private IOException unexpected(String url, int status) throws IOException {
+    if ((status == 422 || status == 500) && request(url + "/schemas/types").status() == 200) {
+      throw unusableSchema("the registry fails to return it (HTTP " + status + "); see its log");
+    }
+    return new UnexpectedResponseException("HTTP " + status + remedy(status));
+  }
+
+  private static UncheckedIOException unusableSchema(String cause) {
+    return new UncheckedIOException(new IOException(cause));
+  }
+
+  private Response requestWithRetries(String url) throws IOException {
+    Response response = request(url);
+    for (int retry = 0; retry < MAX_RETRIES && response.status() == TOO_MANY_REQUESTS; retry++) {
+      Integer seconds = Ints.tryParse(response.retryAfter());
+      long delayMs = seconds == null ? FIRST_RETRY_DELAY_MS << retry : seconds * 1_000L;
+      try {
+        Thread.sleep(Math.max(0, Math.min(delayMs, MAX_RETRY_DELAY_MS)));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+      response = request(url);
+    }
+    return response;
+  }
+
+  private Response request(String url) throws IOException {
     HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
     if (connection instanceof HttpsURLConnection https) {
       settings.tls.ifPresent(https::setSSLSocketFactory);
@@ -62,36 +152,19 @@ final class RegistryClient {
     connection.setReadTimeout(TIMEOUT_MS);
     connection.setInstanceFollowRedirects(false);
     connection.setRequestProperty(
-        "Accept", "application/vnd.schemaregistry.v1+json, application/json");
+        "Accept", "application/vnd.schemaregistry.v1+json, application/json, */*;q=0.1");
     settings.headers.forEach(connection::setRequestProperty);
     int status = connection.getResponseCode();
-    JsonObject body;
     try (InputStream input =
         status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-      body = input == null ? new JsonObject() : parse(input);
-    }
-    if (status == 200 && body.has("schema")) {
-      return Optional.of(body);
-    }
-    // The registry reports an unknown subject, version or schema with a five-digit error code. A
-    // plain 404 means that the base URL is wrong.
-    if (status == 404 && String.valueOf(body.get("error_code")).matches("404\\d\\d")) {
-      return Optional.empty();
-    }
-    throw new UnexpectedResponseException("HTTP " + status + remedy(status));
-  }
-
-  private static JsonObject parse(InputStream input) throws IOException {
-    byte[] bytes = input.readNBytes(MAX_RESPONSE_BYTES);
-    if (input.read() >= 0) {
-      throw new UnexpectedResponseException(
-          "the response exceeds " + MAX_RESPONSE_BYTES + " bytes");
-    }
-    try {
-      JsonElement body = JsonParser.parseString(new String(bytes, UTF_8));
-      return body.isJsonObject() ? body.getAsJsonObject() : new JsonObject();
-    } catch (JsonParseException e) {
-      return new JsonObject();
+      byte[] body = input == null ? new byte[0] : input.readNBytes(MAX_RESPONSE_BYTES);
+      if (status == 200 && input != null && input.read() >= 0) {
+        throw unusableSchema("the registry's response exceeds " + MAX_RESPONSE_BYTES + " bytes");
+      }
+      return new Response(
+          status,
+          new String(body, UTF_8),
+          String.valueOf(connection.getHeaderField("Retry-After")));
     }
   }
 
@@ -99,7 +172,7 @@ final class RegistryClient {
     if (status == 401 || status == 403) {
       return "; check basic.auth.user.info or bearer.auth.token, and its permissions";
     }
-    return status == 429 || status >= 500
+    return status == TOO_MANY_REQUESTS || status >= 500
         ? "; retry later"
         : " without a schema; check that the URL is the registry's base URL";
   }

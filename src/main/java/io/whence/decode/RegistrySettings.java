@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -29,12 +30,14 @@ public final class RegistrySettings {
   private static final String BASIC_SOURCE = "basic.auth.credentials.source";
   private static final String TOKEN = "bearer.auth.token";
   private static final String BEARER_SOURCE = "bearer.auth.credentials.source";
+  private static final String USE_ID = "apicurio.registry.use-id";
+  private static final Pattern APICURIO_API = Pattern.compile("/apis/(ccompat|registry)/v\\d+$");
   private static final Map<String, String> BEARER_HEADERS =
       Map.of(
           "bearer.auth.logical.cluster", "target-sr-cluster",
           "bearer.auth.identity.pool.id", "Confluent-Identity-Pool-Id");
   private static final Set<String> PROPERTY_NAMES =
-      Set.of("url", USER_INFO, BASIC_SOURCE, TOKEN, BEARER_SOURCE);
+      Set.of("url", USER_INFO, BASIC_SOURCE, TOKEN, BEARER_SOURCE, USE_ID);
   private static final ConfigDef SSL = new ConfigDef().withClientSslSupport();
 
   /** The base URLs of the registry's instances, without credentials or a trailing slash. */
@@ -45,10 +48,13 @@ public final class RegistrySettings {
   /** Empty if connections use the JVM's default trust store and no client certificate. */
   final Optional<SSLSocketFactory> tls;
 
+  final ApicurioIds apicurioIds;
+
   private RegistrySettings(Map<String, String> settings) {
     for (String url : settings.getOrDefault("url", "").split(",", -1)) {
       addUrl(url.strip());
     }
+    apicurioIds = apicurioIds(urls, settings.getOrDefault(USE_ID, ""));
     requireSupportedCredentialsSource(settings, BASIC_SOURCE, "URL", "USER_INFO");
     requireSupportedCredentialsSource(settings, BEARER_SOURCE, "STATIC_TOKEN");
     Optional.ofNullable(settings.get(USER_INFO)).ifPresent(this::setBasicAuth);
@@ -103,6 +109,23 @@ public final class RegistrySettings {
     }
   }
 
+  /** Returns the base URL of Apicurio's own API. Apicurio 2 and 3 both serve this version. */
+  static String apicurioUrl(String url) {
+    return APICURIO_API.matcher(url).replaceFirst("/apis/registry/v2");
+  }
+
+  private static ApicurioIds apicurioIds(List<String> urls, String useId) {
+    if (!urls.stream().allMatch(APICURIO_API.asPredicate())) {
+      return ApicurioIds.NONE;
+    }
+    return switch (useId) {
+      case "" -> ApicurioIds.DEFAULT;
+      case "globalId" -> ApicurioIds.GLOBAL;
+      case "contentId" -> ApicurioIds.CONTENT;
+      default -> throw new IllegalArgumentException(USE_ID + " must be globalId or contentId");
+    };
+  }
+
   private void addUrl(String text) {
     try {
       URI url = new URI(text);
@@ -116,7 +139,12 @@ public final class RegistrySettings {
         if (at >= 0) {
           setBasicAuth(authority.substring(0, at));
         }
-        urls.add(url.getScheme() + "://" + address + url.getRawPath().replaceFirst("/+$", ""));
+        // Apicurio's clients are configured with the URL of its own API.
+        String path =
+            url.getRawPath()
+                .replaceFirst("/+$", "")
+                .replaceFirst("/apis/registry/v\\d+$", "/apis/ccompat/v7");
+        urls.add(url.getScheme() + "://" + address + path);
         return;
       }
     } catch (URISyntaxException e) {

@@ -3,34 +3,23 @@ package io.whence.decode;
 import com.google.common.base.Throwables;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.net.UrlEscapers;
-import com.google.common.util.concurrent.ExecutionError;
 import com.google.common.util.concurrent.UncheckedExecutionException;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.whence.model.KafkaWait;
-import io.whence.model.WhenceException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/**
- * Loads schemas and their references from the registry, and caches a bounded number of them.
- * Thread-safe.
- */
+/** Caches a bounded number of a registry's schemas. Thread-safe. */
 final class SchemaCache {
-  /**
-   * The maximum text length of one schema including its references. The same limit applies to the
-   * total length of all cached schemas.
-   */
-  private static final int MAX_SCHEMA_CHARS = 8 << 20;
+  /** How many unknown IDs of one {@link IdRange} are looked up in {@link #FAILURE_LIFETIME}. */
+  static final int MAX_UNKNOWN_IDS = 32;
+
+  private static final Duration FAILURE_LIFETIME = Duration.ofSeconds(10);
 
   /**
    * A fixed weight added to each entry's text length, so that the cache holds at most 2,048
@@ -38,18 +27,16 @@ final class SchemaCache {
    */
   private static final int ENTRY_WEIGHT = 4 << 10;
 
-  private static final int MAX_REFERENCES = 256;
-
   private final Function<String, Optional<JsonObject>> registry;
 
   /**
    * Entries expire because a registry that was rebuilt can assign an existing ID to another schema.
    */
-  private final Cache<SchemaId, Entry> schemas =
+  private final Cache<Key, Entry> schemas =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
-          .maximumWeight(MAX_SCHEMA_CHARS)
-          .<SchemaId, Entry>weigher((id, entry) -> entry.weight())
+          .maximumWeight(SchemaLoader.MAX_CHARS)
+          .<Key, Entry>weigher((key, entry) -> entry.weight())
           .expireAfterWrite(Duration.ofMinutes(10))
           .build();
 
@@ -57,10 +44,29 @@ final class SchemaCache {
    * The schemas that failed to load. This cache is separate, so that binary data that resembles
    * many different schema IDs cannot evict valid schemas.
    */
-  private final Cache<SchemaId, String> failures =
-      CacheBuilder.newBuilder().maximumSize(1_000).expireAfterWrite(Duration.ofSeconds(10)).build();
+  private final Cache<Key, String> failures =
+      CacheBuilder.newBuilder().maximumSize(1_000).expireAfterWrite(FAILURE_LIFETIME).build();
+
+  private final Cache<IdRange, AtomicInteger> unknownIds =
+      CacheBuilder.newBuilder().maximumSize(1_000).expireAfterWrite(FAILURE_LIFETIME).build();
+
+  /** The schemas that were loaded before. The limit on unknown IDs does not apply to them. */
+  private final Cache<Key, Boolean> known = CacheBuilder.newBuilder().maximumSize(10_000).build();
+
+  private record Key(SchemaId id, String subject) {}
 
   private record Entry(PayloadReader reader, int weight) {}
+
+  /**
+   * The IDs that share a limit. Binary data mostly resembles IDs that are larger than registries
+   * assign, so counting those separately keeps it from blocking the lookups of real IDs.
+   */
+  private record IdRange(String subject, boolean large) {
+    static IdRange of(Key key) {
+      return new IdRange(
+          key.subject(), key.id() instanceof SchemaId.Numeric id && id.value() >= 1 << 24);
+    }
+  }
 
   /**
    * Creates a cache. {@code registry} takes a REST API path and returns the registry's response, as
@@ -75,110 +81,62 @@ final class SchemaCache {
     return new SchemaCache(new RegistryBackoff(registry, System::nanoTime));
   }
 
+  /** Fetches the text of a schema and of all its references, bypassing the cache. */
+  SchemaText text(SchemaId id, String subject) throws IOException {
+    try (KafkaWait unused = KafkaWait.begin()) {
+      return new SchemaLoader(registry, true).load(id, subject).text();
+    }
+  }
+
   /**
    * Returns the reader of a schema. On a miss, this waits for the registry.
    *
    * @throws IOException if the schema is unknown or unusable
    */
-  PayloadReader reader(SchemaId id) throws IOException {
-    Entry cached = schemas.getIfPresent(id);
+  PayloadReader reader(SchemaId id, String subject) throws IOException {
+    Key key = new Key(id, subject);
+    Entry cached = schemas.getIfPresent(key);
     if (cached != null) {
       return cached.reader();
     }
-    String failure = failures.getIfPresent(id);
-    if (failure != null) {
-      throw new IOException(failure);
-    }
+    requireNoRecentFailure(key);
     // Let the worker pool run other tasks while this thread waits for the registry.
     try (KafkaWait unused = KafkaWait.begin()) {
-      return schemas.get(id, () -> new Loader().load(id)).reader();
-    } catch (ExecutionError e) {
-      if (!(e.getCause() instanceof StackOverflowError)) {
-        throw e;
-      }
-      // The Avro and Protobuf schema parsers do not limit their recursion depth.
-      String message = "the schema's types are nested too deeply";
-      failures.put(id, message);
-      throw new IOException(message, e);
+      return schemas.get(key, () -> load(key)).reader();
     } catch (ExecutionException | UncheckedExecutionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());
-      Throwables.throwIfInstanceOf(cause, WhenceException.class);
-      String message =
-          cause instanceof IOException
-              ? String.valueOf(cause.getMessage())
-              : "the schema is invalid: " + cause.getMessage();
-      failures.put(id, message);
-      throw new IOException(message, cause);
+      Throwables.throwIfUnchecked(cause);
+      throw new IOException(cause.getMessage(), cause);
     }
   }
 
-  /** Loads a single schema together with the schemas that it references. */
-  private final class Loader {
-    /** The text of the referenced schemas, keyed by import name and in dependency order. */
-    private final Map<String, String> references = new LinkedHashMap<>();
-
-    private final Set<String> visited = new HashSet<>();
-    private int weight = ENTRY_WEIGHT;
-    private String formatParameter = "";
-
-    Entry load(SchemaId id) throws IOException {
-      JsonObject schema = fetch(id.path(), "it");
-      String type = schema.has("schemaType") ? schema.get("schemaType").getAsString() : "AVRO";
-      PayloadReader reader =
-          switch (type) {
-            case "AVRO" -> new AvroReader(loadReferencesAndGetText(schema), references.values());
-            case "PROTOBUF" -> {
-              // Request a serialized file descriptor, which avoids parsing the .proto language.
-              formatParameter = "format=serialized";
-              String file =
-                  loadReferencesAndGetText(fetch(id.path() + "?" + formatParameter, "it"));
-              yield new ProtobufReader(new ProtobufFiles(file, references));
-            }
-            case "JSON" -> new JsonPayloadReader();
-            default -> throw new IOException("the schema type is not Avro, Protobuf or JSON");
-          };
-      return new Entry(reader, weight);
+  private void requireNoRecentFailure(Key key) throws IOException {
+    String failure = failures.getIfPresent(key);
+    if (failure != null) {
+      throw new IOException(failure);
     }
-
-    /** Loads a schema's references and returns its text. */
-    private String loadReferencesAndGetText(JsonObject schema) throws IOException {
-      String text = schema.get("schema").getAsString();
-      weight += text.length();
-      if (weight > MAX_SCHEMA_CHARS || visited.size() > MAX_REFERENCES) {
-        throw new IOException(
-            "the schema exceeds 8 MiB or has more than " + MAX_REFERENCES + " references");
-      }
-      if (schema.has("references") && !schema.get("references").isJsonNull()) {
-        for (JsonElement reference : schema.getAsJsonArray("references")) {
-          addReference(reference.getAsJsonObject());
-        }
-      }
-      return text;
+    AtomicInteger unknown = unknownIds.getIfPresent(IdRange.of(key));
+    if (unknown != null && unknown.get() >= MAX_UNKNOWN_IDS && known.getIfPresent(key) == null) {
+      throw new IOException(
+          "not looked up, because the registry lacks the last %s IDs of %s; the data probably has no schema ID"
+              .formatted(MAX_UNKNOWN_IDS, key.subject()));
     }
+  }
 
-    private void addReference(JsonObject reference) throws IOException {
-      String name = reference.get("name").getAsString();
-      String subject = reference.get("subject").getAsString();
-      // Include soft-deleted subjects, because existing records can still refer to them.
-      String path =
-          "/subjects/%s/versions/%s?deleted=true%s"
-              .formatted(
-                  UrlEscapers.urlPathSegmentEscaper().escape(subject),
-                  reference.get("version").getAsInt(),
-                  formatParameter.isEmpty() ? "" : "&" + formatParameter);
-      // Load each reference only once. Avro references are identified by registry path instead of
-      // by name, because Avro's parser rejects a type that is defined twice.
-      if (visited.add(formatParameter.isEmpty() ? path : name)) {
-        String text = loadReferencesAndGetText(fetch(path, "its reference " + name));
-        references.putIfAbsent(name, text);
+  private Entry load(Key key) throws IOException {
+    try {
+      SchemaLoader.Loaded loaded = new SchemaLoader(registry, false).load(key.id(), key.subject());
+      known.put(key, true);
+      return new Entry(loaded.reader(), ENTRY_WEIGHT + loaded.chars());
+    } catch (IOException e) {
+      if (e instanceof SchemaLoader.UnknownIdException) {
+        unknownIds
+            .asMap()
+            .computeIfAbsent(IdRange.of(key), range -> new AtomicInteger())
+            .incrementAndGet();
       }
-    }
-
-    /** Fetches a schema. {@code description} refers to the schema in the error message. */
-    private JsonObject fetch(String path, String description) throws IOException {
-      return registry
-          .apply(path)
-          .orElseThrow(() -> new IOException("the registry does not have " + description));
+      failures.put(key, String.valueOf(e.getMessage()));
+      throw e;
     }
   }
 }

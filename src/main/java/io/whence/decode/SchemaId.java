@@ -20,7 +20,20 @@ public sealed interface SchemaId {
     }
   }
 
-  /** The ID that serializers write to a header. */
+  /** A global ID or a content ID of Apicurio Registry, which numbers the two independently. */
+  record Apicurio(boolean global, int value) implements SchemaId {
+    @Override
+    public String path() {
+      return (global ? "/ids/globalIds/" : "/ids/contentIds/") + value;
+    }
+
+    @Override
+    public String toString() {
+      return (global ? "global ID " : "content ID ") + value;
+    }
+  }
+
+  /** The ID that Confluent's serializers write to a header. */
   record Guid(UUID value) implements SchemaId {
     @Override
     public String path() {

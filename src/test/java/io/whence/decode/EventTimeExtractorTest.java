@@ -211,7 +211,7 @@ class EventTimeExtractorTest {
   }
 
   private static EventTimeExtractor extractor(String spec) {
-    return new EventTimeExtractor(EventTimeSpec.parse(spec), Optional.empty());
+    return new EventTimeExtractor("t", EventTimeSpec.parse(spec), Optional.empty());
   }
 
   private static EventTime value(String spec, String json) {
@@ -225,7 +225,7 @@ class EventTimeExtractorTest {
 
   private static EventTime fixture(String name, String spec, Optional<RecordDecoder> decoder) {
     RegistryFixtures.Sample sample = RegistryFixtures.named(name);
-    return new EventTimeExtractor(EventTimeSpec.parse(spec), decoder)
+    return new EventTimeExtractor("t", EventTimeSpec.parse(spec), decoder)
         .extract(null, sample.bytes(), sample.recordHeaders());
   }
 }

@@ -26,8 +26,8 @@ public final class FrameFuzzTarget implements FuzzTarget {
       new RecordDecoder(
           new SchemaCache(
               path ->
-                  Optional.ofNullable(
-                      RegistryFixtures.ALL.schemas().get(path.split("\\?", 2)[0]))));
+                  Optional.ofNullable(RegistryFixtures.ALL.schemas().get(path.split("\\?", 2)[0]))),
+          ApicurioIds.NONE);
 
   @Override
   public List<byte[]> seeds() {
@@ -53,7 +53,7 @@ public final class FrameFuzzTarget implements FuzzTarget {
             : List.of(
                 new SourceRecord.Header("__value_schema_id", Arrays.copyOfRange(input, 1, split)));
     Optional<Decoded> decoded =
-        decoder.decodeValue(Arrays.copyOfRange(input, split, input.length), headers);
+        decoder.decodeValue("t", Arrays.copyOfRange(input, split, input.length), headers);
     if (decoded.isEmpty()) {
       return false;
     }

@@ -66,7 +66,7 @@ class RecordDecoderTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "00", "00000001", "000000000000002a", "7b7d7b7d7b7d", "00ffffffff00"})
   void dataWithoutASchemaId_isNotDecodedAndSendsNoRegistryRequest(String hex) {
-    assertThat(decoder.decodeValue(HexFormat.of().parseHex(hex), List.of())).isEmpty();
+    assertThat(decoder.decodeValue("t", HexFormat.of().parseHex(hex), List.of())).isEmpty();
     assertThat(registry.requests).hasValue(0);
   }
 
@@ -88,7 +88,7 @@ class RecordDecoderTest {
     registry.registerAvro(999, schema);
 
     Decoded decoded =
-        decoder.decodeValue(frame(999, hex == null ? "" : hex), List.of()).orElseThrow();
+        decoder.decodeValue("t", frame(999, hex == null ? "" : hex), List.of()).orElseThrow();
 
     assertThat(decoded.json()).isNull();
     assertThat(decoded.error()).contains("schema 999", error);
@@ -155,24 +155,18 @@ class RecordDecoderTest {
   }
 
   @Test
-  void registryReturnsProtobufSchemaAsTextInsteadOfSerialized_decodeReturnsError() {
-    registry.serializesProtobuf = false;
-    assertThat(error(RegistryFixtures.named("protobuf").bytes())).contains("format=serialized");
-  }
-
-  @Test
   void repeatedSchemaIdHeader_onlyTheLastOneIsUsed() {
     registry.registerAvro(999, "\"int\"");
     var valid = new SourceRecord.Header("__value_schema_id", frame(999, ""));
     var malformed = new SourceRecord.Header("__value_schema_id", new byte[] {1, 2});
     byte[] data = {84};
 
-    assertThat(decoder.decodeValue(data, List.of(malformed, valid)).orElseThrow().json())
+    assertThat(decoder.decodeValue("t", data, List.of(malformed, valid)).orElseThrow().json())
         .asString(UTF_8)
         .isEqualTo("42");
-    assertThat(decoder.decodeValue(data, List.of(valid, malformed)).orElseThrow().error())
+    assertThat(decoder.decodeValue("t", data, List.of(valid, malformed)).orElseThrow().error())
         .contains("malformed");
-    assertThat(decoder.decodeKey(data, List.of(valid))).isEmpty();
+    assertThat(decoder.decodeKey("t", data, List.of(valid))).isEmpty();
   }
 
   @Test
@@ -181,7 +175,8 @@ class RecordDecoderTest {
       assertThat(json(RegistryFixtures.named("avro").bytes())).isNotEmpty();
       assertThat(error(frame(999, ""))).contains("the registry does not have it");
     }
-    assertThat(registry.requests).hasValue(2);
+    // The unknown ID is requested with the subject and without it.
+    assertThat(registry.requests).hasValue(3);
   }
 
   @Test
@@ -210,13 +205,13 @@ class RecordDecoderTest {
   }
 
   private String json(byte[] value) {
-    Decoded decoded = decoder.decodeValue(value, List.of()).orElseThrow();
+    Decoded decoded = decoder.decodeValue("t", value, List.of()).orElseThrow();
     assertThat(decoded.error()).isEmpty();
     return new String(decoded.json(), UTF_8);
   }
 
   private String error(byte[] value) {
-    return decoder.decodeValue(value, List.of()).orElseThrow().error();
+    return decoder.decodeValue("t", value, List.of()).orElseThrow().error();
   }
 
   private static byte[] frame(int id, String hex) {

@@ -34,8 +34,8 @@ public record RegistryFixtures(List<Sample> records, Map<String, JsonObject> sch
 
     Optional<Decoded> decode(RecordDecoder decoder) {
       return key
-          ? decoder.decodeKey(bytes(), recordHeaders())
-          : decoder.decodeValue(bytes(), recordHeaders());
+          ? decoder.decodeKey(name, bytes(), recordHeaders())
+          : decoder.decodeValue(name, bytes(), recordHeaders());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.whence.service.topic;
 import io.whence.decode.EventTime;
 import io.whence.decode.EventTimeExtractor;
 import io.whence.decode.EventTimeSpec;
+import io.whence.decode.RecordDecoder;
 import io.whence.log.StoredRecord;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
@@ -22,13 +23,27 @@ final class EventTimes {
   private final Map<String, EventTimeExtractor> extractors = new HashMap<>();
 
   EventTimes(String requestedField, Collection<String> topics, LogSource source, CallScope scope) {
+    this(requestedField, topics, source, scope, Optional.empty());
+  }
+
+  /**
+   * Creates the extractors. The request's decoder applies only to a requested field, because the
+   * source's own event times must be those that it indexed.
+   */
+  EventTimes(
+      String requestedField,
+      Collection<String> topics,
+      LogSource source,
+      CallScope scope,
+      Optional<RecordDecoder> requestDecoder) {
+    Optional<RecordDecoder> decoder =
+        requestDecoder.filter(unused -> !requestedField.isEmpty()).or(() -> scope.decoder(source));
     Optional<EventTimeSpec> requestedSpec =
         requestedField.isEmpty() ? Optional.empty() : Optional.of(parse(requestedField));
     for (String topic : topics) {
       requestedSpec
           .or(() -> source.eventTime().map(setting -> setting.specFor(topic)))
-          .ifPresent(
-              spec -> extractors.put(topic, new EventTimeExtractor(spec, scope.decoder(source))));
+          .ifPresent(spec -> extractors.put(topic, new EventTimeExtractor(topic, spec, decoder)));
     }
   }
 

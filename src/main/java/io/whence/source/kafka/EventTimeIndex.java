@@ -61,7 +61,7 @@ public final class EventTimeIndex {
   }
 
   EventTimeBatches batches(String topic) {
-    return new EventTimeBatches(new EventTimeExtractor(setting.specFor(topic), decoder));
+    return new EventTimeBatches(new EventTimeExtractor(topic, setting.specFor(topic), decoder));
   }
 
   /**

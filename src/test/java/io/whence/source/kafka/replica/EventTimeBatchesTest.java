@@ -24,7 +24,7 @@ class EventTimeBatchesTest {
 
   private final EventTimeBatches batches =
       new EventTimeBatches(
-          new EventTimeExtractor(EventTimeSpec.parse("value:/t,unit=ms"), Optional.empty()));
+          new EventTimeExtractor("t", EventTimeSpec.parse("value:/t,unit=ms"), Optional.empty()));
 
   @Test
   void convertDataBatches_replacesTimestampsWithEventTimesAndDropsKeysAndValues() {
