@@ -14,4 +14,14 @@ public record KafkaFault(ErrorReason reason, String message) {
   public static KafkaFault unavailable(String message) {
     return new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, message);
   }
+
+  /** Describes a broker that has not refused the connection, but does not respond. */
+  public static KafkaFault unresponsive(String broker) {
+    return unavailable(broker + " timed out without responding; check that broker");
+  }
+
+  /** Describes a broker that delays requests because of a quota. */
+  public static KafkaFault throttled(String broker) {
+    return unavailable(broker + " is throttling requests; raise this client's quota");
+  }
 }

@@ -93,6 +93,8 @@ final class BrokerFetchSession {
   }
 
   void add(PartitionFetchState state) {
+    // An idle session does not reconnect, so a failure from before this point may be long over.
+    connectionFailureHandled |= partitions.isEmpty();
     partitions.add(state);
   }
 
@@ -174,8 +176,10 @@ final class BrokerFetchSession {
         return false;
       }
     }
+    // A new attempt can fail immediately, for example if the hostname cannot be resolved.
+    boolean reconnects = client.delayMs(node) == 0;
     boolean ready = client.ready(node);
-    if (!client.hasFailed(node)) {
+    if (reconnects || !client.hasFailed(node)) {
       connectionFailureHandled = false;
     }
     return ready;
@@ -305,12 +309,16 @@ final class BrokerFetchSession {
     // A single disconnect is not reported to the partitions. Disconnects are normal during a
     // broker restart, when the partitions move to new leaders.
     if (response.wasTimedOut()) {
+      // A hung broker gets no further Fetch, because it does not complete the next handshake.
+      // Repeated timeouts therefore indicate a slow link.
       fail(
           ErrorReason.LEADER_UNAVAILABLE,
-          brokerName()
-              + " timed out (fetch timeout "
-              + budget.timeoutMs()
-              + " ms); if the link is slow, raise request-timeout");
+          budget.hasTimedOut()
+              ? brokerName()
+                  + " timed out (fetch timeout "
+                  + budget.timeoutMs()
+                  + " ms); if the link is slow, raise request-timeout"
+              : KafkaFault.unresponsive(brokerName()).message());
       budget.timedOut();
     } else if (failures > 1) {
       fail(ErrorReason.LEADER_UNAVAILABLE, brokerName() + " disconnected");

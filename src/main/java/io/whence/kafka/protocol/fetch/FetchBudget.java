@@ -21,6 +21,11 @@ final class FetchBudget {
     return maxBytes;
   }
 
+  /** Returns whether a request has timed out since the last fast response. */
+  boolean hasTimedOut() {
+    return timeoutFactor > 1;
+  }
+
   int timeoutMs() {
     return (int) Math.min(Integer.MAX_VALUE, (long) timeoutFactor * limits.requestTimeoutMillis());
   }

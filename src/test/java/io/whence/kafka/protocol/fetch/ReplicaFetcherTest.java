@@ -150,13 +150,42 @@ class ReplicaFetcherTest {
     assertThat(cluster.runUntil(() -> otherFeed.nextOffset() == 4))
         .isLessThan(Duration.ofSeconds(1));
     assertThat(cluster.runUntil(feed::isFailing)).isLessThan(Duration.ofSeconds(7));
-    assertThat(feed.faults().get(0).message()).contains("timed out");
+    assertThat(feed.faults().get(0).message())
+        .contains("broker 1 at 127.0.0.1:9001 timed out")
+        .doesNotContain("request-timeout");
     assertThat(feed.bounds()).isEqualTo(confirmed);
     assertThat(otherFeed.faults()).isEmpty();
 
     broker1.recover();
     log.append(1);
     cluster.runUntil(() -> feed.nextOffset() == 2 && !feed.isFailing());
+  }
+
+  @Test
+  void leadershipReturnsToARestartedBroker_reportsNoFault() {
+    replicate(1);
+    log.elect(2);
+    cluster.runUntil(() -> feed.bounds().leaderEpoch() == 1);
+    broker1.stop();
+    cluster.advance(Duration.ofSeconds(10));
+    broker1.recover();
+    cluster.advance(Duration.ofSeconds(10));
+
+    log.elect(1);
+    cluster.runUntil(() -> feed.bounds().leaderEpoch() == 2);
+
+    assertThat(feed.faults()).isEmpty();
+  }
+
+  @Test
+  void leadershipMovesToAStoppedBroker_reportsItAsUnreachable() {
+    replicate(1);
+    cluster.broker(2).stop();
+
+    log.elect(2);
+    cluster.runUntil(feed::isFailing);
+
+    assertThat(feed.faults().get(0).message()).endsWith("9002 is unreachable");
   }
 
   @Test
