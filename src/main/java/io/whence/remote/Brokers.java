@@ -4,6 +4,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
@@ -41,6 +42,11 @@ public interface Brokers {
 
   Limits limits();
 
+  /** Returns the cause and remedy if a broker quota has recently delayed a request. */
+  default Optional<String> throttling() {
+    return Optional.empty();
+  }
+
   /** The partition and isolation level of a read. The topic ID distinguishes a recreated topic. */
   record Target(TopicPartition partition, TopicId topicId, IsolationLevel isolation) {}
 
@@ -62,8 +68,9 @@ public interface Brokers {
   /**
    * The limits on broker reads for one Kafka cluster.
    *
+   * @param maxWait the longest that a request can take, including retries and throttling
    * @param scanBytes the default number of bytes that one request may fetch for scans
    * @param memory limits the fetch bytes in flight across all requests, with one permit per byte
    */
-  record Limits(Duration requestTimeout, long scanBytes, Semaphore memory) {}
+  record Limits(Duration requestTimeout, Duration maxWait, long scanBytes, Semaphore memory) {}
 }

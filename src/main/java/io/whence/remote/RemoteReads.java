@@ -58,6 +58,13 @@ public final class RemoteReads {
   private long probedBytes;
   private int roundBytes = 2 * SCAN_FETCH_BYTES;
   private long roundStartNanos;
+
+  /**
+   * The time by which rounds exceeded {@link #SLOW_ROUND_NANOS}, mostly waiting for an election or
+   * a quota. It does not count as scan time.
+   */
+  private long delayNanos;
+
   private boolean backoffNeeded;
 
   /** A scan that needs another fetch. */
@@ -118,10 +125,10 @@ public final class RemoteReads {
       backoffNeeded = false;
       return Optional.empty();
     }
-    // Use at most half of the remaining time, so that an unresponsive leader fails only its own
+    // Reserve a third of the remaining time, so that an unresponsive leader fails only its own
     // partitions.
     long timeoutNanos =
-        Math.min(sourceLimits.requestTimeout().toNanos(), cancellation.remainingNanos() / 2);
+        Math.min(sourceLimits.maxWait().toNanos(), cancellation.remainingNanos() / 3 * 2);
     Round round = new Round(Duration.ofNanos(Math.max(1, timeoutNanos)));
     List<PendingScan> pendingScans = new ArrayList<>();
     for (RemoteLog log : logs) {
@@ -156,9 +163,11 @@ public final class RemoteReads {
   public void release(Round round) {
     round.cancel();
     sourceLimits.memory().release(round.requestedBytes());
+    long roundNanos = System.nanoTime() - roundStartNanos;
+    delayNanos += Math.max(0, roundNanos - SLOW_ROUND_NANOS);
     if (round.requestedBytes() >= roundBytes / 2) {
       roundBytes =
-          System.nanoTime() - roundStartNanos < SLOW_ROUND_NANOS
+          roundNanos < SLOW_ROUND_NANOS
               ? Math.min(2 * roundBytes, MAX_ROUND_BYTES)
               : Math.max(roundBytes / 2, MIN_ROUND_BYTES);
     }
@@ -210,8 +219,11 @@ public final class RemoteReads {
     if (spentBytes >= budget) {
       return stop(pendingScans, overBudgetMessage());
     }
-    if (elapsedNanos() > Math.min(availableNanos / 2, MAX_SCAN_NANOS)) {
-      return stop(pendingScans, "the scan ran out of time");
+    if (elapsedNanos() - delayNanos > Math.min(availableNanos / 2, MAX_SCAN_NANOS)
+        || elapsedNanos() > availableNanos / 5 * 4) {
+      Optional<String> quota =
+          pendingScans.stream().findAny().flatMap(pending -> pending.log().brokers().throttling());
+      return stop(pendingScans, "the scan ran out of time" + quota.map(": "::concat).orElse(""));
     }
     List<PendingScan> candidates =
         pendingScans.stream().filter(pending -> pending.purpose() == purposeToRun).toList();

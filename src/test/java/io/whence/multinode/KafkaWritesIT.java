@@ -206,8 +206,8 @@ class KafkaWritesIT {
                     CreateTopicRequest.newBuilder().setTopic("lost").setPartitionCount(2).build())
                 .getTopic()
                 .getTopicId());
-    try (BatchProducer longTimeoutProducer = producer(120);
-        BatchProducer shortTimeoutProducer = producer(3)) {
+    try (BatchProducer longTimeoutProducer = producer(60);
+        BatchProducer shortTimeoutProducer = producer(1)) {
       send(longTimeoutProducer, id, 0, "first").join();
       sendUntilAcknowledged(shortTimeoutProducer, id, "first");
       CompletableFuture<OffsetRange> retried;
@@ -229,12 +229,11 @@ class KafkaWritesIT {
     }
   }
 
-  private static BatchProducer producer(int deliverySeconds) {
+  private static BatchProducer producer(int requestTimeoutSeconds) {
     return new BatchProducer(
         "test",
         new ClientFactory(Map.of("bootstrap.servers", broker.bootstrapServers())),
-        Duration.ofSeconds(1),
-        Duration.ofSeconds(deliverySeconds),
+        Duration.ofSeconds(requestTimeoutSeconds),
         Thread::new);
   }
 

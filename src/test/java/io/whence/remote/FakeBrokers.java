@@ -217,6 +217,6 @@ public final class FakeBrokers implements Brokers {
 
   @Override
   public Limits limits() {
-    return new Limits(timeout, scanBytes, memory);
+    return new Limits(timeout, timeout, scanBytes, memory);
   }
 }

@@ -154,6 +154,11 @@ public final class BrokerClient implements AutoCloseable {
     return client.connectionFailed(broker);
   }
 
+  /** Returns whether requests to a broker are being held back because of a quota. */
+  public boolean isThrottled(Node broker) {
+    return client.throttleDelayMs(broker, nowMs()) > 0;
+  }
+
   /** Returns the milliseconds until a reconnect backoff or throttle time ends. */
   public long delayMs(Node broker) {
     return client.pollDelayMs(broker, nowMs());

@@ -203,6 +203,11 @@ public final class LeaderMetadata extends Metadata {
     return leader(partition);
   }
 
+  /** Returns whether the cluster reported an error for a whole topic, such as a deleted one. */
+  boolean hasTopicError(String topic) {
+    return topicErrors.getOrDefault(topic, Errors.NONE) != Errors.NONE;
+  }
+
   private Location leader(TopicPartition partition) {
     Integer count = fetch().partitionCountForTopic(partition.topic());
     if (count == null) {

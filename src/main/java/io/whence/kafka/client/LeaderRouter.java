@@ -48,6 +48,19 @@ public final class LeaderRouter {
      * retry after a backoff or fail the operation.
      */
     void retry(KafkaFault cause, long nowMs);
+
+    /** Like {@link #retry}, if the metadata lists the topic but no leader of the partition. */
+    default void retryLeaderless(KafkaFault cause, long nowMs) {
+      retry(cause, nowMs);
+    }
+
+    /** Like {@link #retry}, for an error that an election would not fix. */
+    default void retryMissingTopic(KafkaFault cause, long nowMs) {
+      retry(cause, nowMs);
+    }
+
+    /** Called while the leader is connecting, busy with an earlier request, or throttling. */
+    void waitFor(Node leader, boolean throttled, long nowMs);
   }
 
   LeaderRouter(BrokerClient client, int timeoutMs) {
@@ -94,12 +107,17 @@ public final class LeaderRouter {
         return Optional.of(broker);
       }
       if (busyBrokers.contains(broker) || !client.hasFailed(broker)) {
+        operation.waitFor(broker, client.isThrottled(broker), nowMs());
         return Optional.empty();
       }
       operation.retry(
           KafkaFault.unavailable(BrokerClient.describe(broker) + " is unreachable"), nowMs());
     } else if (location instanceof LeaderMetadata.Missing missing) {
-      operation.retry(missing.fault(), nowMs());
+      if (metadata().hasTopicError(partition.topic())) {
+        operation.retryMissingTopic(missing.fault(), nowMs());
+      } else {
+        operation.retryLeaderless(missing.fault(), nowMs());
+      }
     }
     refreshMetadata();
     return Optional.empty();

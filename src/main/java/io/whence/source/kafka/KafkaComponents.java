@@ -238,9 +238,9 @@ final class KafkaComponents {
 
   private KafkaWriter newWriter() {
     Duration request = options.timing().request();
-    Duration total = request.multipliedBy(KafkaWriter.WRITE_TIMEOUT_MULTIPLIER);
+    Duration total = options.timing().retries().limit();
     BatchProducer producer =
-        new BatchProducer(name, clients, request, total, options.resources().threads());
+        new BatchProducer(name, clients, request, options.resources().threads());
     return new KafkaWriter(
         name, servedTopics, admin.client(), producer, total, options.resources().clock());
   }

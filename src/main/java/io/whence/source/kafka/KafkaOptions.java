@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.RetryPolicy;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.model.Cancellation;
@@ -67,21 +68,13 @@ public record KafkaOptions(
    */
   public record Timing(
       Duration refresh, Duration request, Duration maxStaleness, Duration compactionCheck) {
-    /**
-     * The time until a client's deadline is divided by this number to obtain the time that is
-     * reserved for sending the response.
-     */
-    private static final int RESPONSE_TIME_DIVISOR = 5;
+    RetryPolicy retries() {
+      return new RetryPolicy(request);
+    }
 
-    /**
-     * Returns the timeout for a broker request that is sent on behalf of a client. The timeout
-     * expires before the client's deadline, so that a slow broker fails only its own partitions and
-     * not the client's whole request.
-     */
+    /** See {@link RetryPolicy#attemptTimeout}. */
     Duration brokerTimeout(Cancellation cancellation) {
-      Duration remaining = Duration.ofNanos(Math.max(0, cancellation.remainingNanos()));
-      Duration available = remaining.minus(remaining.dividedBy(RESPONSE_TIME_DIVISOR));
-      return available.compareTo(request) < 0 ? available : request;
+      return retries().attemptTimeout(cancellation);
     }
   }
 

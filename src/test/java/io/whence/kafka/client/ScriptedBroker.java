@@ -28,6 +28,7 @@ public final class ScriptedBroker {
   private volatile boolean rejectsLogins;
   private volatile long latencyMs;
   private volatile int throttleMs;
+  private volatile int produceThrottleMs;
   private volatile int maxRequestBytes = Integer.MAX_VALUE;
 
   ScriptedBroker(Node node) {
@@ -71,6 +72,11 @@ public final class ScriptedBroker {
     throttleMs = Math.toIntExact(time.toMillis());
   }
 
+  /** Accepts Produce requests, but returns a throttle time with each response. */
+  public void throttleProduces(Duration time) {
+    produceThrottleMs = Math.toIntExact(time.toMillis());
+  }
+
   /** Makes the broker close any connection that sends a request larger than {@code bytes}. */
   public void limitRequests(int bytes) {
     maxRequestBytes = bytes;
@@ -88,6 +94,7 @@ public final class ScriptedBroker {
     rejectsLogins = false;
     latencyMs = 0;
     throttleMs = 0;
+    produceThrottleMs = 0;
   }
 
   public List<ScriptedRequest> requests(ApiKeys api) {
@@ -114,6 +121,10 @@ public final class ScriptedBroker {
 
   int throttleMs() {
     return throttleMs;
+  }
+
+  int produceThrottleMs() {
+    return produceThrottleMs;
   }
 
   void record(ScriptedRequest request) {

@@ -256,7 +256,8 @@ public final class ScriptedCluster {
   }
 
   private ApiMessage produce(ScriptedBroker broker, ProduceRequestData request) {
-    ProduceResponseData response = new ProduceResponseData();
+    ProduceResponseData response =
+        new ProduceResponseData().setThrottleTimeMs(broker.produceThrottleMs());
     for (var topic : request.topicData()) {
       var results = new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
       response.responses().add(results);

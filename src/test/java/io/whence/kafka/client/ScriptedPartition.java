@@ -34,7 +34,7 @@ public final class ScriptedPartition {
    * Appends a batch and returns its base offset. A retry by an idempotent producer is not appended
    * again.
    */
-  long append(MemoryRecords records) {
+  public long append(MemoryRecords records) {
     MutableRecordBatch batch = records.batches().iterator().next();
     for (MutableRecordBatch earlier : batches) {
       if (batch.hasProducerId()

@@ -1,6 +1,10 @@
 package io.whence.kafka.protocol.lookup;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.Outages;
+import io.whence.kafka.RetryPolicy;
+import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.NetworkLoop;
 import io.whence.remote.Brokers;
@@ -8,10 +12,14 @@ import io.whence.remote.FetchedBatches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.LongConsumer;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends ListOffsets and Fetch requests to partition leaders to serve offset lookups. This client
@@ -22,10 +30,16 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   private static final int MAX_BYTES_IN_FLIGHT = 64 << 20;
 
   private final Limits limits;
+  private final RetryPolicy policy;
+  private final Outages<TopicPartition> outages;
   private final NetworkLoop<List<PartitionRequest>> loop;
 
   @GuardedBy("this")
   private List<PartitionRequest> queuedRequests = new ArrayList<>();
+
+  private volatile @Nullable Throttle lastThrottle;
+
+  private record Throttle(Node broker, long atMs) {}
 
   /**
    * Creates a client.
@@ -41,19 +55,38 @@ public final class LeaderClient implements Brokers, AutoCloseable {
       long scanBytes,
       ThreadFactory threads,
       LongConsumer onBytes) {
-    limits = new Limits(requestTimeout, scanBytes, new Semaphore(MAX_BYTES_IN_FLIGHT));
+    policy = new RetryPolicy(requestTimeout);
+    outages = new Outages<>(policy);
+
+    limits =
+        new Limits(
+            requestTimeout,
+            RetryPolicy.MAX_THROTTLED_WAIT,
+            scanBytes,
+            new Semaphore(MAX_BYTES_IN_FLIGHT));
     loop =
         new NetworkLoop<>(
             clients.connector(clientIdSuffix, requestTimeout),
             requestTimeout,
             threads,
-            router -> new LeaderSession(router, onBytes),
+            router -> new LeaderSession(router, onBytes, this::onThrottled),
             (requests, cause) -> requests.forEach(request -> request.fail(cause)));
   }
 
   @Override
   public Limits limits() {
     return limits;
+  }
+
+  private void onThrottled(Node broker) {
+    lastThrottle = new Throttle(broker, loop.nowMs());
+  }
+
+  @Override
+  public Optional<String> throttling() {
+    return Optional.ofNullable(lastThrottle)
+        .filter(throttle -> loop.nowMs() - throttle.atMs() < policy.limit().toMillis())
+        .map(throttle -> KafkaFault.throttled(BrokerClient.describe(throttle.broker())).message());
   }
 
   @Override
@@ -65,7 +98,7 @@ public final class LeaderClient implements Brokers, AutoCloseable {
         timestampMs <= MAX_TIMESTAMP
             ? PartitionRequest.Api.SPECIAL_TIMESTAMP
             : PartitionRequest.Api.LIST_OFFSETS;
-    return queue(new PartitionRequest(target, api, timestampMs, 0, deadlineMs(timeout)))
+    return queue(new PartitionRequest(target, api, timestampMs, 0, timing(timeout)))
         .listOffsetsResult();
   }
 
@@ -73,12 +106,13 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   public CompletableFuture<FetchedBatches> fetch(
       Brokers.Target target, long offset, int maxBytes, Duration timeout) {
     PartitionRequest.Api api = PartitionRequest.Api.FETCH;
-    return queue(new PartitionRequest(target, api, offset, maxBytes, deadlineMs(timeout)))
+    return queue(new PartitionRequest(target, api, offset, maxBytes, timing(timeout)))
         .fetchResult();
   }
 
-  private long deadlineMs(Duration timeout) {
-    return loop.nowMs() + timeout.toMillis();
+  private PartitionRequest.Timing timing(Duration timeout) {
+    long nowMs = loop.nowMs();
+    return new PartitionRequest.Timing(nowMs, nowMs + timeout.toMillis(), policy, outages);
   }
 
   private synchronized PartitionRequest queue(PartitionRequest request) {

@@ -39,6 +39,7 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 final class LeaderRequest {
   private static final int MAX_FETCH_BYTES = 8 << 20;
 
+  private final Node leader;
   private final String broker;
   private final LeaderRouter router;
   private final LeaderMetadata metadata;
@@ -48,6 +49,7 @@ final class LeaderRequest {
   private int maxBytes;
 
   LeaderRequest(LeaderRouter router, Node leader, PartitionRequest firstRequest) {
+    this.leader = leader;
     this.broker = BrokerClient.describe(leader);
     this.router = router;
     this.metadata = router.metadata();
@@ -154,8 +156,9 @@ final class LeaderRequest {
       return handleFetch(records, response.requestHeader().apiVersion());
     } else {
       KafkaFault fault =
-          KafkaFault.unavailable(
-              broker + (response.wasTimedOut() ? " timed out" : " disconnected"));
+          response.wasTimedOut()
+              ? KafkaFault.unresponsive(broker)
+              : KafkaFault.unavailable(broker + " disconnected");
       requests().forEach(request -> request.retry(fault, router.nowMs()));
     }
     return 0;
@@ -194,9 +197,7 @@ final class LeaderRequest {
           FetchResponseData.PartitionData data = partitions.get(topicPartition);
           if (data == null && response.throttleTimeMs() > 0) {
             // The request stays pending, and is sent again after the throttle time.
-            request.setTimeoutCause(
-                KafkaFault.unavailable(
-                    broker + " is throttling fetches; raise this client's quota"));
+            request.waitFor(leader, true, router.nowMs());
           } else if (data == null) {
             request.retry(
                 KafkaFault.unavailable(
@@ -230,6 +231,7 @@ final class LeaderRequest {
   /** Returns true if there is no error. Otherwise fails the request or schedules its retry. */
   private boolean succeededOrHandleError(PartitionRequest request, Errors error) {
     if (error == Errors.NONE) {
+      request.recordSuccess();
       return true;
     }
     KafkaFault fault = LeaderMetadata.fault(broker, error);

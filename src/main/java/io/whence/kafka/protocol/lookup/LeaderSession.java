@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.Node;
 
@@ -23,12 +24,15 @@ final class LeaderSession implements NetworkLoop.Session<List<PartitionRequest>>
   /** Receives the number of record bytes in each response. */
   private final LongConsumer onBytes;
 
+  private final Consumer<Node> onThrottled;
+
   private final Set<LeaderRequest> inFlight = new HashSet<>();
   private final Set<PartitionRequest> pending = new LinkedHashSet<>();
 
-  LeaderSession(LeaderRouter router, LongConsumer onBytes) {
+  LeaderSession(LeaderRouter router, LongConsumer onBytes, Consumer<Node> onThrottled) {
     this.router = router;
     this.onBytes = onBytes;
+    this.onThrottled = onThrottled;
   }
 
   @Override
@@ -38,13 +42,14 @@ final class LeaderSession implements NetworkLoop.Session<List<PartitionRequest>>
 
   @Override
   public long send(long nowMs) {
+    inFlight.forEach(sent -> sent.requests().forEach(request -> request.expire(nowMs)));
     Map<Node, LeaderRequest> requestsByLeader = new HashMap<>();
     pending.removeIf(
         request ->
             request.expire(nowMs) || (request.isDue(nowMs) && route(request, requestsByLeader)));
     inFlight.addAll(requestsByLeader.values());
     requestsByLeader.forEach(this::sendTo);
-    return pending.isEmpty() ? Long.MAX_VALUE : BUSY_POLL_MS;
+    return pending.isEmpty() && inFlight.isEmpty() ? Long.MAX_VALUE : BUSY_POLL_MS;
   }
 
   private boolean route(PartitionRequest request, Map<Node, LeaderRequest> requestsByLeader) {
@@ -56,10 +61,14 @@ final class LeaderSession implements NetworkLoop.Session<List<PartitionRequest>>
   }
 
   private void sendTo(Node leader, LeaderRequest request) {
+    request.requests().forEach(sent -> sent.waitFor(leader, false, router.nowMs()));
     router.send(
         leader,
         request.build(),
         response -> {
+          if (response.hasResponse() && response.responseBody().throttleTimeMs() > 0) {
+            onThrottled.accept(leader);
+          }
           onBytes.accept(request.complete(response));
           inFlight.remove(request);
           pending.addAll(request.requests()); // The next send() removes completed requests.

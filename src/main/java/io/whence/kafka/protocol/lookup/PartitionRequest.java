@@ -1,28 +1,33 @@
 package io.whence.kafka.protocol.lookup;
 
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.Outages;
+import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.TopicIds;
+import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.client.LeaderRouter;
+import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
 import io.whence.remote.FetchedBatches;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A ListOffsets or Fetch for one partition, retried until its deadline. Confined to the I/O thread
- * once queued.
+ * A ListOffsets or Fetch for one partition, retried according to the {@link RetryPolicy}. Confined
+ * to the I/O thread once queued.
  */
 final class PartitionRequest implements LeaderRouter.Routable {
   /**
-   * How long to keep retrying after the first error. This is long enough for a leader change, but
-   * lets a request for an offline partition fail well before its deadline.
+   * How long to retry an error that an election would not fix, such as an unknown topic. It can
+   * still be due to one broker's outdated metadata.
    */
-  private static final long RETRY_FOR_MS = 2_000;
-
-  private static final long BACKOFF_MS = 50;
+  private static final long METADATA_RETRY_MS = 2_000;
 
   private final Brokers.Target target;
   private final Api api;
@@ -31,10 +36,21 @@ final class PartitionRequest implements LeaderRouter.Routable {
   private final CompletableFuture<Brokers.ListedOffset> listOffsetsResult =
       new CompletableFuture<>();
   private final CompletableFuture<FetchedBatches> fetchResult = new CompletableFuture<>();
-  private final long deadlineMs;
-  private long retryUntilMs = Long.MAX_VALUE;
+  private final Timing timing;
+
+  /** When the request was queued or last throttled. */
+  private long waitingSinceMs;
+
+  private long metadataRetryUntilMs = Long.MAX_VALUE;
   private long notBeforeMs;
-  private KafkaFault lastFault = KafkaFault.unavailable("no broker responded in time");
+  private int retries;
+  private @Nullable KafkaFault lastFault;
+  private @Nullable Node awaitedLeader;
+  private boolean throttled;
+
+  /** When a request was queued, and what ends its retries. */
+  record Timing(
+      long queuedMs, long deadlineMs, RetryPolicy policy, Outages<TopicPartition> outages) {}
 
   /**
    * The kind of request. {@code SPECIAL_TIMESTAMP} is a ListOffsets request for one of the newer
@@ -53,12 +69,13 @@ final class PartitionRequest implements LeaderRouter.Routable {
    * fetch.
    */
   PartitionRequest(
-      Brokers.Target target, Api api, long timestampOrOffset, int maxBytes, long deadlineMs) {
+      Brokers.Target target, Api api, long timestampOrOffset, int maxBytes, Timing timing) {
     this.target = target;
     this.api = api;
     this.timestampOrOffset = timestampOrOffset;
     this.maxBytes = maxBytes;
-    this.deadlineMs = deadlineMs;
+    this.timing = timing;
+    waitingSinceMs = timing.queuedMs();
   }
 
   @Override
@@ -95,31 +112,73 @@ final class PartitionRequest implements LeaderRouter.Routable {
     return fetchResult;
   }
 
-  /** Fails the request if its deadline has passed, and returns whether the request is complete. */
+  /** Fails the request if it has waited too long, and returns whether the request is complete. */
   boolean expire(long nowMs) {
-    boolean done = listOffsetsResult.isDone() || fetchResult.isDone();
-    if (!done && nowMs >= deadlineMs) {
-      fail(lastFault);
+    if (listOffsetsResult.isDone() || fetchResult.isDone()) {
       return true;
     }
-    return done;
+    boolean overdue = nowMs - waitingSinceMs >= timing.policy().requestTimeout().toMillis();
+    if (nowMs >= timing.deadlineMs() || (overdue && !recordFailure(nowMs))) {
+      fail(timeoutCause());
+      return true;
+    }
+    return false;
+  }
+
+  private boolean recordFailure(long nowMs) {
+    return timing.outages().recordFailure(partition(), waitingSinceMs, nowMs);
+  }
+
+  /** Records that the leader has served the partition. */
+  void recordSuccess() {
+    timing.outages().recordSuccess(partition());
+  }
+
+  private KafkaFault timeoutCause() {
+    if (awaitedLeader == null) {
+      return Objects.requireNonNullElse(
+          lastFault, KafkaFault.unavailable("no broker responded in time"));
+    }
+    String leader = BrokerClient.describe(awaitedLeader);
+    return throttled
+        ? KafkaFault.throttled(leader)
+        : Objects.requireNonNullElse(lastFault, KafkaFault.unresponsive(leader));
   }
 
   boolean isDue(long nowMs) {
     return nowMs >= notBeforeMs;
   }
 
-  /** Sets the error to report if the deadline passes. */
-  void setTimeoutCause(KafkaFault cause) {
-    lastFault = cause;
+  @Override
+  public void waitFor(Node leader, boolean isThrottled, long nowMs) {
+    awaitedLeader = leader;
+    if (isThrottled) {
+      throttled = true;
+      waitingSinceMs = nowMs;
+      recordSuccess();
+    }
   }
 
   @Override
   public void retry(KafkaFault cause, long nowMs) {
+    if (cause.reason() == ErrorReason.LEADER_UNAVAILABLE) {
+      retryOrFail(recordFailure(nowMs), cause, nowMs);
+    } else {
+      retryMissingTopic(cause, nowMs);
+    }
+  }
+
+  @Override
+  public void retryMissingTopic(KafkaFault cause, long nowMs) {
+    metadataRetryUntilMs = Math.min(metadataRetryUntilMs, nowMs + METADATA_RETRY_MS);
+    retryOrFail(nowMs < metadataRetryUntilMs, cause, nowMs);
+  }
+
+  private void retryOrFail(boolean mayRetry, KafkaFault cause, long nowMs) {
     lastFault = cause;
-    notBeforeMs = nowMs + BACKOFF_MS;
-    retryUntilMs = Math.min(retryUntilMs, nowMs + RETRY_FOR_MS);
-    if (nowMs >= retryUntilMs) {
+    throttled = false;
+    notBeforeMs = nowMs + RetryPolicy.backoffMs(retries++);
+    if (!mayRetry) {
       fail(cause);
     }
   }

@@ -2,6 +2,7 @@ package io.whence.kafka.protocol.produce;
 
 import com.google.common.primitives.Longs;
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.NetworkLoop;
 import io.whence.model.ErrorReason;
@@ -48,17 +49,12 @@ public final class BatchProducer implements AutoCloseable {
   private final String source;
   private final NetworkLoop<PendingBatch> loop;
   private final AtomicLong bufferedBytes = new AtomicLong();
+  private final AtomicLong throttleTimeMs = new AtomicLong();
 
-  /**
-   * Creates a producer that retries a batch until its partition has made no progress for {@code
-   * deliveryTimeout}.
-   */
+  /** Creates a producer that retries batches according to the {@link RetryPolicy}. */
   public BatchProducer(
-      String source,
-      ClientFactory clients,
-      Duration requestTimeout,
-      Duration deliveryTimeout,
-      ThreadFactory threads) {
+      String source, ClientFactory clients, Duration requestTimeout, ThreadFactory threads) {
+
     this.source = source;
     int maxRequestBytes = maxRequestBytes(clients.settings());
     loop =
@@ -66,7 +62,12 @@ public final class BatchProducer implements AutoCloseable {
             clients.connector(source + "-appends", requestTimeout, DEFAULTS),
             requestTimeout,
             threads,
-            router -> new ProduceSession(router, deliveryTimeout.toMillis(), maxRequestBytes),
+            router ->
+                new ProduceSession(
+                    router,
+                    new RetryPolicy(requestTimeout),
+                    maxRequestBytes,
+                    throttleTimeMs::addAndGet),
             PendingBatch::fail);
   }
 
@@ -108,6 +109,11 @@ public final class BatchProducer implements AutoCloseable {
       loop.submit(batch);
     }
     return batch.result().whenComplete((range, failure) -> bufferedBytes.addAndGet(-size));
+  }
+
+  /** Returns the total throttle time of all Produce responses so far. */
+  public long throttleTimeMs() {
+    return throttleTimeMs.get();
   }
 
   @Override

@@ -1,7 +1,10 @@
 package io.whence.kafka.protocol.produce;
 
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.Outages;
+import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.TopicIds;
+import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.client.LeaderRouter;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
@@ -11,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -24,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * that the broker discards the duplicate. Confined to the I/O thread.
  */
 final class PartitionQueue implements LeaderRouter.Routable {
-  private static final long BACKOFF_MS = 100;
+
   private static final KafkaFault TIMED_OUT = KafkaFault.unavailable("no broker responded in time");
 
   private final PendingBatch.Target target;
+  private final Outages<PendingBatch.Target> outages;
   private final Queue<PendingBatch> batches = new ArrayDeque<>();
   private @Nullable Producer producer;
 
@@ -41,13 +46,18 @@ final class PartitionQueue implements LeaderRouter.Routable {
   private boolean inFlight;
   private boolean mayHaveBeenWritten;
   private long notBeforeMs;
-  private long lastAcknowledgedMs;
+  private int retries;
+
+  /** When the broker last acknowledged a batch or throttled this queue. */
+  private long lastProgressMs;
+
   private KafkaFault lastFault = TIMED_OUT;
 
   record Producer(long id, short epoch) {}
 
-  PartitionQueue(PendingBatch.Target target) {
+  PartitionQueue(PendingBatch.Target target, Outages<PendingBatch.Target> outages) {
     this.target = target;
+    this.outages = outages;
   }
 
   @Override
@@ -73,7 +83,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
   }
 
   boolean isIdleSince(long sinceMs) {
-    return isEmpty() && lastAcknowledgedMs < sinceMs;
+    return isEmpty() && lastProgressMs < sinceMs;
   }
 
   boolean isDue(long nowMs) {
@@ -81,13 +91,16 @@ final class PartitionQueue implements LeaderRouter.Routable {
   }
 
   /**
-   * Fails the batches that were queued before {@code cutoffMs}. Does nothing if a batch is in
-   * flight, or if the broker has acknowledged a batch since {@code cutoffMs}.
+   * Counts a wait of at least {@code minWaitMs} without progress as a failure, and fails the
+   * batches that should wait no longer. Does nothing while a batch is in flight.
    */
-  void expire(long cutoffMs) {
-    while (!inFlight
-        && !isEmpty()
-        && Math.max(lastAcknowledgedMs, batches.element().queuedMs()) < cutoffMs) {
+  void expire(long nowMs, long minWaitMs) {
+    while (!inFlight && !isEmpty()) {
+      long waitingSinceMs = Math.max(lastProgressMs, batches.element().queuedMs());
+      if (nowMs - waitingSinceMs < minWaitMs
+          || outages.recordFailure(target, waitingSinceMs, nowMs)) {
+        return;
+      }
       fail(lastFault);
     }
   }
@@ -123,7 +136,29 @@ final class PartitionQueue implements LeaderRouter.Routable {
   @Override
   public void retry(KafkaFault cause, long nowMs) {
     lastFault = cause;
-    notBeforeMs = nowMs + BACKOFF_MS;
+    notBeforeMs = nowMs + RetryPolicy.backoffMs(retries++);
+  }
+
+  @Override
+  public void retryLeaderless(KafkaFault cause, long nowMs) {
+    retry(cause, nowMs);
+    expire(nowMs, 0);
+  }
+
+  @Override
+  public void waitFor(Node leader, boolean throttled, long nowMs) {
+    if (throttled) {
+      recordProgress(nowMs);
+    } else if (lastFault.equals(TIMED_OUT)) {
+      lastFault = KafkaFault.unresponsive(BrokerClient.describe(leader));
+    }
+  }
+
+  private void recordProgress(long nowMs) {
+    lastFault = TIMED_OUT;
+    lastProgressMs = nowMs;
+    retries = 0;
+    outages.recordSuccess(target);
   }
 
   void complete(PartitionProduceResponse response, long nowMs) {
@@ -178,8 +213,7 @@ final class PartitionQueue implements LeaderRouter.Routable {
     PendingBatch batch = batches.remove();
     sequence = (sequence + batch.recordCount()) & Integer.MAX_VALUE;
     mayHaveBeenWritten = false;
-    lastFault = TIMED_OUT;
-    lastAcknowledgedMs = nowMs;
+    recordProgress(nowMs);
     batch.result().complete(new OffsetRange(baseOffset, baseOffset + batch.recordCount()));
   }
 

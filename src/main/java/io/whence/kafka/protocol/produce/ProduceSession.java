@@ -1,6 +1,8 @@
 package io.whence.kafka.protocol.produce;
 
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.Outages;
+import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.client.LeaderRouter;
 import io.whence.kafka.client.NetworkLoop;
@@ -11,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -44,7 +47,11 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
 
   private final LeaderRouter router;
   private final int maxRequestBytes;
-  private final long deliveryTimeoutMs;
+  private final Outages<PendingBatch.Target> outages;
+
+  /** Receives the throttle time of each Produce response. */
+  private final LongConsumer onThrottle;
+
   private final Map<PendingBatch.Target, PartitionQueue> queues = new HashMap<>();
 
   /** The queues that have batches, least recently served first. */
@@ -53,16 +60,19 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   private PartitionQueue.@Nullable Producer producer;
   private long lastEvictionMs;
 
-  ProduceSession(LeaderRouter router, long deliveryTimeoutMs, int maxRequestBytes) {
+  ProduceSession(
+      LeaderRouter router, RetryPolicy policy, int maxRequestBytes, LongConsumer onThrottle) {
     this.router = router;
-    this.deliveryTimeoutMs = deliveryTimeoutMs;
+    this.outages = new Outages<>(policy);
+    this.onThrottle = onThrottle;
     this.maxRequestBytes = maxRequestBytes;
     lastEvictionMs = router.nowMs();
   }
 
   @Override
   public void add(PendingBatch batch) {
-    PartitionQueue queue = queues.computeIfAbsent(batch.target(), PartitionQueue::new);
+    PartitionQueue queue =
+        queues.computeIfAbsent(batch.target(), target -> new PartitionQueue(target, outages));
     queue.add(batch);
     activeQueues.add(queue);
   }
@@ -71,7 +81,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   public long send(long nowMs) {
     Map<Node, List<PartitionQueue>> ready = new HashMap<>();
     for (PartitionQueue queue : activeQueues) {
-      queue.expire(nowMs - deliveryTimeoutMs);
+      queue.expire(nowMs, router.timeoutMs());
       if (queue.isDue(nowMs)) {
         router
             .route(queue)
@@ -166,6 +176,7 @@ final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
         ProduceRequest.builder(data),
         response -> {
           if (response.responseBody() instanceof ProduceResponse body) {
+            onThrottle.accept(body.throttleTimeMs());
             for (TopicProduceResponse topic : body.data().responses()) {
               // Produce v13 and later identify a topic by ID. Older versions use the name.
               complete(

@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -82,13 +84,70 @@ class LeaderClientTest {
     assertThat(cluster.broker(2).requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
   }
 
-  @Test
-  void partitionWithoutALeader_failsBeforeTheDeadline() {
-    cluster.partition("t", 0).elect(-1);
-    long startMs = cluster.nowMs();
+  private CompletableFuture<Brokers.ListedOffset> endWithLongDeadline(Brokers.Target target) {
+    var end = client.listOffset(target, Brokers.LATEST, Duration.ofMinutes(1));
+    client.flush();
+    return end;
+  }
 
-    assertFails(end(0), ErrorReason.LEADER_UNAVAILABLE, "has no leader");
-    assertThat(cluster.nowMs() - startMs).isBetween(2_000L, 2_500L);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leaderCrashesOrHangs_requestWaitsForTheElection(boolean hangs) {
+    cluster.partition("t", 0).append(4);
+    end(0).join();
+    (hangs ? (Runnable) broker1::silence : (Runnable) broker1::stop).run();
+
+    var end = endWithLongDeadline(target(0));
+    cluster.advance(Duration.ofSeconds(10));
+    assertThat(end).isNotDone();
+    cluster.partition("t", 0).elect(2);
+
+    assertThat(cluster.finish(end).join().offset()).isEqualTo(4);
+  }
+
+  @Test
+  void partitionOfflineForLongerThanAnElection_failsPromptlyUntilItRecovers() {
+    cluster.partition("t", 0).elect(-1);
+
+    var first = endWithLongDeadline(target(0));
+    assertThat(cluster.runUntil(first::isDone).toSeconds()).isEqualTo(25);
+    assertFails(first, ErrorReason.LEADER_UNAVAILABLE, "has no leader");
+    var second = endWithLongDeadline(target(0));
+    assertThat(cluster.runUntil(second::isDone)).isLessThan(Duration.ofSeconds(1));
+    assertFails(second, ErrorReason.LEADER_UNAVAILABLE, "has no leader");
+
+    cluster.partition("t", 0).elect(1);
+    cluster.advance(Duration.ofSeconds(2));
+    assertThat(end(0)).isCompletedWithValue(0L);
+    broker1.stop();
+    var duringNextElection = endWithLongDeadline(target(0));
+    cluster.advance(Duration.ofSeconds(10));
+    assertThat(duringNextElection).isNotDone();
+  }
+
+  @Test
+  void deletedTopic_doesNotWaitForAnElection() {
+    var end =
+        endWithLongDeadline(
+            new Brokers.Target(
+                new TopicPartition("deleted", 0), id, IsolationLevel.READ_UNCOMMITTED));
+
+    assertThat(cluster.runUntil(end::isDone)).isLessThan(Duration.ofSeconds(3));
+    assertFails(end, ErrorReason.LEADER_UNAVAILABLE, "UNKNOWN_TOPIC_OR_PARTITION");
+  }
+
+  @Test
+  void fetchThrottledForLongerThanTheRetryLimit_succeeds() {
+    cluster.partition("t", 0).append(2);
+    broker1.throttleFetches(Duration.ofSeconds(8));
+    var fetched = client.fetch(target(0), 0, 1 << 10, Duration.ofMinutes(2));
+    client.flush();
+
+    cluster.advance(Duration.ofSeconds(60));
+    assertThat(client.throttling().orElseThrow()).contains("broker 1", "quota");
+    broker1.recover();
+
+    assertThat(cluster.finish(fetched).join().bytes()).isEqualTo(cluster.partition("t", 0).read(0));
   }
 
   @Test

@@ -34,7 +34,6 @@ class BatchProducerTest {
           "test",
           cluster.clients(Map.of("max.request.size", String.valueOf(MAX_REQUEST_BYTES))),
           TIMEOUT,
-          TIMEOUT.multipliedBy(3),
           cluster.threads());
 
   @AfterEach
@@ -100,6 +99,41 @@ class BatchProducerTest {
 
     firstBroker.recover();
     assertThat(offset(send(0, 1))).isEqualTo(2);
+  }
+
+  @Test
+  void throttledForLongerThanTheRetryLimit_appendsEveryBatch() {
+    firstBroker.throttleProduces(Duration.ofSeconds(40));
+
+    List<CompletableFuture<Long>> sent = IntStream.range(0, 3).mapToObj(i -> send(0, 1)).toList();
+
+    assertThat(cluster.runUntil(sent.get(2)::isDone))
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(80));
+    assertThat(sent).map(this::offset).containsExactly(0L, 1L, 2L);
+    assertThat(producer.throttleTimeMs()).isEqualTo(120_000);
+  }
+
+  @Test
+  void leaderCrashes_batchWaitsForTheElection() {
+    offset(send(0, 1));
+    firstBroker.stop();
+
+    CompletableFuture<Long> sent = send(0, 1);
+    cluster.advance(Duration.ofSeconds(18));
+    cluster.partition("t", 0).elect(2);
+
+    assertThat(offset(sent)).isEqualTo(1);
+  }
+
+  @Test
+  void partitionOfflineForLongerThanAnElection_laterBatchesFailPromptly() {
+    cluster.partition("t", 0).elect(-1);
+
+    assertThat(cluster.runUntil(send(0, 1)::isDone)).isGreaterThanOrEqualTo(Duration.ofSeconds(25));
+    CompletableFuture<Long> later = send(0, 1);
+
+    assertThat(cluster.runUntil(later::isDone)).isLessThan(Duration.ofSeconds(2));
+    assertThatThrownBy(later::join).hasMessageContaining("has no leader");
   }
 
   @Test

@@ -2,11 +2,14 @@ package io.whence.kafka.protocol.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.kafka.Outages;
+import io.whence.kafka.RetryPolicy;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;
 import io.whence.record.RecordBatchBuilder;
 import io.whence.record.SourceRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +34,8 @@ class ProduceSessionTest {
     var bytes =
         RecordBatchBuilder.buildWithCreateTime(
             List.of(new SourceRecord(1, null, null, List.of())), CompressionCodec.NONE, 0);
-    PartitionQueue queue = new PartitionQueue(target);
+    PartitionQueue queue =
+        new PartitionQueue(target, new Outages<>(new RetryPolicy(Duration.ofSeconds(5))));
     queue.add(new PendingBatch(target, List.of(1L), bytes, 0, new CompletableFuture<>()));
     queue.ensureProducer(new PartitionQueue.Producer(1, (short) 0));
     return queue;

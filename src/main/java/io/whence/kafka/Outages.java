@@ -1,0 +1,49 @@
+package io.whence.kafka;
+
+import com.google.common.cache.CacheBuilder;
+import java.util.Map;
+
+/**
+ * Remembers across calls since when partitions, topics or groups have been unavailable, so that
+ * calls stop waiting once an outage has lasted for the {@link RetryPolicy#limit}. All times must
+ * come from one clock. Thread-safe.
+ */
+public final class Outages<K> {
+  /** A failure this long after the previous one starts a new outage. */
+  private static final long MEMORY_MS = 120_000;
+
+  /** Every call may retry this long, because its first error can be due to outdated metadata. */
+  private static final long MIN_RETRY_MS = 250;
+
+  private static final int MAX_KEYS = 100_000;
+
+  private final long limitMs;
+  private final Map<K, Outage> outages =
+      CacheBuilder.newBuilder().maximumSize(MAX_KEYS).<K, Outage>build().asMap();
+
+  private record Outage(long startMs, long lastFailureMs) {
+    Outage extend(Outage newer) {
+      return newer.startMs - lastFailureMs > MEMORY_MS
+          ? newer
+          : new Outage(startMs, newer.lastFailureMs);
+    }
+  }
+
+  public Outages(RetryPolicy policy) {
+    limitMs = policy.limit().toMillis();
+  }
+
+  /**
+   * Records a failure, and returns whether the call should keep waiting.
+   *
+   * @param waitingSinceMs when the call started to wait for the key
+   */
+  public boolean recordFailure(K key, long waitingSinceMs, long nowMs) {
+    Outage outage = outages.merge(key, new Outage(waitingSinceMs, nowMs), Outage::extend);
+    return nowMs - outage.startMs < limitMs || nowMs - waitingSinceMs < MIN_RETRY_MS;
+  }
+
+  public void recordSuccess(K key) {
+    outages.remove(key);
+  }
+}
