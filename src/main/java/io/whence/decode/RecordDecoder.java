@@ -14,7 +14,6 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,27 +49,24 @@ public final class RecordDecoder {
   private final ApicurioIds apicurioIds;
   private final @Nullable ValueSchema valueSchema;
   private final boolean tagUnions;
-  private final Consumer<SchemaId> onMissingSchema;
 
   public RecordDecoder(RegistrySettings registry) {
     this(new SchemaCache(new RegistryClient(registry)::get), registry.apicurioIds);
   }
 
   RecordDecoder(@Nullable SchemaCache schemas, ApicurioIds apicurioIds) {
-    this(schemas, apicurioIds, null, false, id -> {});
+    this(schemas, apicurioIds, null, false);
   }
 
   private RecordDecoder(
       @Nullable SchemaCache schemas,
       ApicurioIds apicurioIds,
       @Nullable ValueSchema valueSchema,
-      boolean tagUnions,
-      Consumer<SchemaId> onMissingSchema) {
+      boolean tagUnions) {
     this.schemas = schemas;
     this.apicurioIds = apicurioIds;
     this.valueSchema = valueSchema;
     this.tagUnions = tagUnions;
-    this.onMissingSchema = onMissingSchema;
   }
 
   /** Returns a decoder that decodes nothing until it is given a {@link ValueSchema}. */
@@ -84,22 +80,17 @@ public final class RecordDecoder {
    */
   public RecordDecoder withBackoff() {
     SchemaCache own = schemas == null ? null : schemas.withBackoff();
-    return new RecordDecoder(own, apicurioIds, valueSchema, tagUnions, onMissingSchema);
+    return new RecordDecoder(own, apicurioIds, valueSchema, tagUnions);
   }
 
   /** Returns a decoder that uses a schema for the values that the registry does not decode. */
   public RecordDecoder withValueSchema(ValueSchema schema) {
-    return new RecordDecoder(schemas, apicurioIds, schema, tagUnions, onMissingSchema);
+    return new RecordDecoder(schemas, apicurioIds, schema, tagUnions);
   }
 
   /** Returns a decoder that does or does not write Avro unions as {@code {"BRANCH": value}}. */
   public RecordDecoder withTaggedUnions(boolean tagged) {
-    return new RecordDecoder(schemas, apicurioIds, valueSchema, tagged, onMissingSchema);
-  }
-
-  /** Returns a decoder that reports the ID of each record whose schema is unknown or unusable. */
-  public RecordDecoder withMissingSchemaListener(Consumer<SchemaId> listener) {
-    return new RecordDecoder(schemas, apicurioIds, valueSchema, tagUnions, listener);
+    return new RecordDecoder(schemas, apicurioIds, valueSchema, tagged);
   }
 
   /** Decodes a key. Returns empty if the key is null or has no schema. */
@@ -215,7 +206,6 @@ public final class RecordDecoder {
     try {
       return convert(cache.reader(id, subject), frame);
     } catch (IOException e) {
-      onMissingSchema.accept(id);
       return failure(frame, e);
     }
   }
