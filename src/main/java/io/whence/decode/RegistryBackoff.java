@@ -3,6 +3,7 @@ package io.whence.decode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.gson.JsonObject;
+import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -60,11 +61,27 @@ final class RegistryBackoff implements Function<String, Optional<JsonObject>> {
       throw current.cause();
     }
     try {
-      return registry.apply(path);
+      return fetch(path);
     } catch (WhenceException e) {
       long nowNanos = nanoTime.getAsLong();
       pause = new Pause(nowNanos + PAUSE_FACTOR * (nowNanos - startNanos), e);
       throw e;
+    }
+  }
+
+  /**
+   * Treats an internal error as an outage, because a record is indexed only once. The exception is
+   * the request for a descriptor, which some registries always fail.
+   */
+  private Optional<JsonObject> fetch(String path) {
+    try {
+      return registry.apply(path);
+    } catch (RegistryClient.InternalErrorException e) {
+      if (path.endsWith(SchemaLoader.SERIALIZED)) {
+        throw e;
+      }
+      throw WhenceException.of(
+          ErrorReason.REGISTRY_UNAVAILABLE, "cannot fetch " + path + ": " + e.getMessage());
     }
   }
 }

@@ -118,7 +118,8 @@ final class RegistryClient {
    */
   private IOException unexpected(String url, int status) throws IOException {
     if ((status == 422 || status == 500) && request(url + "/schemas/types").status() == 200) {
-      throw unusableSchema("the registry fails to return it (HTTP " + status + "); see its log");
+      String cause = "the registry fails to return it (HTTP " + status + "); see its log";
+      throw status == 500 ? new InternalErrorException(cause) : unusableSchema(cause);
     }
     return new UnexpectedResponseException("HTTP " + status + remedy(status));
   }
@@ -185,6 +186,15 @@ final class RegistryClient {
         + (failure instanceof SSLException
             ? "; check the schema.registry.ssl.* settings"
             : "; check the URL and that the registry is running");
+  }
+
+  /** Thrown for an HTTP 500 that affects only one schema, and may be temporary. */
+  static final class InternalErrorException extends UncheckedIOException {
+    private static final long serialVersionUID = 1L;
+
+    InternalErrorException(String cause) {
+      super(cause, new IOException(cause));
+    }
   }
 
   private static final class UnexpectedResponseException extends IOException {

@@ -26,7 +26,7 @@ final class SchemaLoader {
 
   static final int MAX_REFERENCES = 256;
 
-  private static final String SERIALIZED = "format=serialized";
+  static final String SERIALIZED = "format=serialized";
 
   /** The start of a subject that is qualified with a context, such as {@code :.dc1:orders}. */
   private static final Pattern CONTEXT = Pattern.compile(":\\.[^:]*:");
