@@ -24,7 +24,7 @@ public sealed interface EventTime {
     NEEDS_ZONE("the time has no UTC offset; add ,zone=ZONE, such as ,zone=UTC"),
     AMBIGUOUS("a clock change repeats or skips the local time"),
     OUT_OF_RANGE("the time is outside the years 1970 to 9999; check the unit"),
-    NOT_A_TIME("the header or field is neither ISO 8601 text nor a number");
+    NOT_A_TIME("the header or field is neither an unambiguous date and time nor a number");
 
     private final String description;
 

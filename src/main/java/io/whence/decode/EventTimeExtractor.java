@@ -1,6 +1,6 @@
 package io.whence.decode;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -118,7 +118,7 @@ public final class EventTimeExtractor {
     // Spring Kafka's header mapper writes values as JSON, so strings are quoted.
     boolean quoted = bytes.length > 1 && bytes[0] == '"' && bytes[bytes.length - 1] == '"';
     int quote = quoted ? 1 : 0;
-    return timeParser.ofText(new String(bytes, quote, bytes.length - 2 * quote, ISO_8859_1));
+    return timeParser.ofText(new String(bytes, quote, bytes.length - 2 * quote, UTF_8));
   }
 
   /** Parses the document only up to the field, so later syntax errors are not detected. */

@@ -2,8 +2,12 @@ package io.whence.decode;
 
 import io.whence.decode.EventTime.Unusable;
 import io.whence.time.EpochUnit;
+import io.whence.time.ParsedTime;
+import io.whence.time.TimeFormatException;
+import io.whence.time.TimeParser;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -20,12 +24,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Converts epoch numbers and ISO 8601 text to event times, without guessing a unit or a zone.
+ * Converts epoch numbers and text to event times, without guessing a unit or a zone. Numbers and
+ * ISO 8601 have a fast path, and other text goes to the {@link TimeParser} of the command line.
  * Immutable.
  */
 record EventTimeParser(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
   /** The maximum length of text that is parsed as a time. */
-  static final int MAX_CHARS = 96;
+  static final int MAX_CHARS = 200;
 
   /**
    * The smallest number that is accepted as milliseconds without an explicit unit. If no unit is
@@ -83,8 +88,29 @@ record EventTimeParser(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
       // SQL and RFC 3339 allow a space in place of the T, and ISO 8601 allows a decimal comma.
       return ofIso(ISO.parse(text.replace(' ', 'T').replace(',', '.')));
     } catch (DateTimeException | ArithmeticException e) {
-      return Unusable.NOT_A_TIME;
+      return ofOtherSpelling(text);
     }
+  }
+
+  private EventTime ofOtherSpelling(String text) {
+    ParsedTime parsed;
+    try {
+      parsed = new TimeParser(zone, unit, false, Instant.EPOCH).parseFixed(text);
+    } catch (TimeFormatException e) {
+      return switch (e.setting()) {
+        case UNIT -> Unusable.NEEDS_UNIT;
+        case ZONE -> zone.isEmpty() ? Unusable.NEEDS_ZONE : Unusable.NOT_A_TIME;
+        case NONE -> Unusable.NOT_A_TIME;
+      };
+    }
+    if (parsed instanceof ParsedTime.EpochMillis number) {
+      return ofNumber(number.value());
+    } else if (parsed instanceof ParsedTime.Epoch epoch) {
+      return ofInstant(epoch.instant());
+    } else if (parsed instanceof ParsedTime.Local local) {
+      return ofLocal(local);
+    }
+    return ofInstant(((ParsedTime.Absolute) parsed).dateTime().toInstant());
   }
 
   private EventTime ofDecimal(BigDecimal epochValue) {
@@ -102,17 +128,26 @@ record EventTimeParser(Optional<EpochUnit> unit, Optional<ZoneId> zone) {
     LocalDate date = LocalDate.from(parsed);
     LocalTime time = parsed.query(TemporalQueries.localTime());
     ZoneOffset offset = parsed.query(TemporalQueries.offset());
-    if (offset == null && zone.isEmpty()) {
-      return Unusable.NEEDS_ZONE;
-    } else if (time == null) {
-      return ofMillis(date.atStartOfDay(zone.orElseThrow()).toInstant().toEpochMilli());
+    if (offset != null) {
+      return ofInstant(date.atTime(time).toInstant(offset));
     }
-    LocalDateTime local = date.atTime(time);
-    List<ZoneOffset> offsets =
-        offset == null ? zone.orElseThrow().getRules().getValidOffsets(local) : List.of(offset);
-    return offsets.size() == 1
-        ? ofMillis(local.toInstant(offsets.get(0)).toEpochMilli())
-        : Unusable.AMBIGUOUS;
+    return zone.map(id -> ofLocal(new ParsedTime.Local(date, Optional.ofNullable(time), id)))
+        .orElse(Unusable.NEEDS_ZONE);
+  }
+
+  private static EventTime ofLocal(ParsedTime.Local local) {
+    if (local.time().isEmpty()) {
+      return ofInstant(local.date().atStartOfDay(local.zone()).toInstant());
+    }
+    LocalDateTime time = local.date().atTime(local.time().get());
+    List<ZoneOffset> offsets = local.zone().getRules().getValidOffsets(time);
+    return offsets.size() == 1 ? ofInstant(time.toInstant(offsets.get(0))) : Unusable.AMBIGUOUS;
+  }
+
+  private static EventTime ofInstant(Instant time) {
+    return Math.abs(time.getEpochSecond()) > YEAR_10000_MS / 1_000
+        ? Unusable.OUT_OF_RANGE
+        : ofMillis(time.toEpochMilli());
   }
 
   private static EventTime ofMillis(long ms) {

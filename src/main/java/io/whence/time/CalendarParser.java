@@ -41,13 +41,18 @@ record CalendarParser(Optional<ZoneId> defaultZone, Instant now) {
   ParsedTime parse(String text) {
     Matcher namedDay = NAMED_DAY.matcher(text);
     if (!namedDay.matches()) {
-      DateText date = DateText.parse(text);
-      return combine(date.date(), ClockText.parse(date.rest()));
+      return parseDate(text);
     }
     String time = Objects.requireNonNullElse(namedDay.group(1), "") + namedDay.group(3);
     ClockText clock = ClockText.parse(time.replaceFirst("(?i)\\bnoon\\b", "12:00"));
     int dayOffset = RELATIVE_DAY_NAMES.indexOf(namedDay.group(2).toLowerCase(Locale.ROOT)) - 1;
     return combine(LocalDate.ofInstant(now, zone(clock.zone())).plusDays(dayOffset), clock);
+  }
+
+  /** Parses text that has a calendar date, and so does not depend on the current time. */
+  ParsedTime parseDate(String text) {
+    DateText date = DateText.parse(text);
+    return combine(date.date(), ClockText.parse(date.rest()));
   }
 
   private ParsedTime combine(LocalDate date, ClockText clock) {

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,13 +33,24 @@ public record TimeParser(
    * @throws TimeFormatException if the text is invalid or ambiguous
    */
   public ParsedTime parse(String text) {
+    return parse(
+        text,
+        cleaned ->
+            parseRelative(cleaned).orElseGet(() -> new CalendarParser(zone, now).parse(cleaned)));
+  }
+
+  /** Like {@link #parse}, but rejects times that are relative to the current time. */
+  public ParsedTime parseFixed(String text) {
+    return parse(text, new CalendarParser(zone, now)::parseDate);
+  }
+
+  private ParsedTime parse(String text, Function<String, ParsedTime> unlessEpoch) {
     String cleaned = PastedText.clean(text);
     PastedText.rejectRange(text, cleaned);
     try {
       return new EpochParser(unit, allowDateLikeDigits)
           .parse(cleaned)
-          .or(() -> parseRelative(cleaned))
-          .orElseGet(() -> new CalendarParser(zone, now).parse(cleaned));
+          .orElseGet(() -> unlessEpoch.apply(cleaned));
     } catch (DateTimeException | ArithmeticException e) {
       throw new TimeFormatException("does not exist: " + e.getMessage());
     }

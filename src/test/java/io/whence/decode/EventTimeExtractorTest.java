@@ -47,6 +47,27 @@ class EventTimeExtractorTest {
           "2024-03-09T03:00+01:00[Europe/Paris]" |                 | 1709949600000
           "2024-03-09T11:00:00.123"          | ,zone=Asia/Tokyo    | 1709949600123
           "2024-03-09"                       | ,zone=-02:00        | 1709949600000
+          "2024-03-09 02:00:00.123 UTC"      |                     | 1709949600123
+          "Sat, 09 Mar 2024 02:00:00 GMT"    |                     | 1709949600000
+          "09/Mar/2024:10:00:00 +0800"       |                     | 1709949600000
+          "2024-03-09 03:00:00.123 +0100 CET" |                    | 1709949600123
+          "Sat Mar 09 2024 10:00:00 GMT+0800 (China Standard Time)" | | 1709949600000
+          "20240309T020000Z"                 |                     | 1709949600000
+          "2024-03-09T03:00[Europe/Paris]"   |                     | 1709949600000
+          "Sat Mar 09 03:00:00 CET 2024"     | ,zone=Europe/Berlin | 1709949600000
+          "2024/03/09 11:00:00"              | ,zone=Asia/Tokyo    | 1709949600000
+          "Mar 9, 2024, 2:00:00 AM"          | ,zone=UTC           | 1709949600000
+          "1,709,949,600,123"                |                     | 1709949600123
+          "@1709949600"                      |                     | 1709949600000
+          "1,709,949,600"                    |                     | NEEDS_UNIT
+          "2024/03/09 11:00:00"              |                     | NEEDS_ZONE
+          "Sat Mar 09 03:00:00 CST 2024"     | ,zone=Europe/Berlin | NOT_A_TIME
+          "2024/10/27 02:30:00"              | ,zone=Europe/Berlin | AMBIGUOUS
+          "yesterday 15:00 UTC"              |                     | NOT_A_TIME
+          "in 1h"                            |                     | NOT_A_TIME
+          "2h ago"                           |                     | NOT_A_TIME
+          "now"                              |                     | NOT_A_TIME
+          "@99999999999999999999999"         |                     | NOT_A_TIME
           1709949600                         |                     | NEEDS_UNIT
           1709949600123456                   |                     | NEEDS_UNIT
           20240309020000                     |                     | NEEDS_UNIT
@@ -118,6 +139,8 @@ class EventTimeExtractorTest {
     assertThat(header("header:t", "\"2024-03-09T02:00:00.123Z\"".getBytes(UTF_8)))
         .isEqualTo(new Found(TIME));
     assertThat(header("header:t", Longs.toByteArray(TIME / 1_000))).isEqualTo(Unusable.NEEDS_UNIT);
+    assertThat(header("header:t,zone=Asia/Tokyo", "2024年3月9日 11:00:00.123".getBytes(UTF_8)))
+        .isEqualTo(new Found(TIME));
     assertThat(header("header:other", Longs.toByteArray(TIME))).isEqualTo(Unusable.MISSING);
   }
 
