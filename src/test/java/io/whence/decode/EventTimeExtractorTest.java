@@ -67,7 +67,7 @@ class EventTimeExtractorTest {
           "in 1h"                            |                     | NOT_A_TIME
           "2h ago"                           |                     | NOT_A_TIME
           "now"                              |                     | NOT_A_TIME
-          "@99999999999999999999999"         |                     | NOT_A_TIME
+          "@99999999999999999999999"         |                     | NEEDS_UNIT
           1709949600                         |                     | NEEDS_UNIT
           1709949600123456                   |                     | NEEDS_UNIT
           20240309020000                     |                     | NEEDS_UNIT
