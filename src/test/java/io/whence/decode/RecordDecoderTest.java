@@ -103,6 +103,7 @@ class RecordDecoderTest {
           {"type":"long","logicalType":"timestamp-nanos"}              | 01       | "1969-12-31T23:59:59.999999999Z"
           {"type":"int","logicalType":"time-millis"}                   | d00f     | "00:00:01"
           {"type":"int","logicalType":"time-millis"}                   | 01       | -1
+          {"type":"bytes","logicalType":"decimal","precision":5}       | 0205     | "517"
           {"type":"array","items":"int"}                               | 0304020400 | [1,2]
           {"type":"fixed","name":"D","size":12,"logicalType":"duration"} | 0100000002000000ffffffff | {"months":1,"days":2,"milliseconds":4294967295}
           {"type":"fixed","name":"U","size":16,"logicalType":"uuid"}   | 123e4567e89b12d3a456426614174000 | "123e4567-e89b-12d3-a456-426614174000"

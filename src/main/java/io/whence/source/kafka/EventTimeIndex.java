@@ -110,8 +110,8 @@ public final class EventTimeIndex {
   /**
    * Returns the rule in the form in which it is stored. If the event time is in the key or value,
    * the rule also states whether a Schema Registry is configured, because a registry allows more
-   * records to be decoded. Replicas with the former rule {@code registry} are rebuilt: their schemas
-   * were fetched without a subject, and may have come from the wrong context.
+   * records to be decoded. Replicas with the former rule {@code registry} are rebuilt: their
+   * schemas were fetched without a subject, and may have come from the wrong context.
    */
   private String rule(EventTimeSpec spec) {
     boolean decodes = decoder.isPresent() && spec.part() != EventTimeSpec.Part.HEADER;

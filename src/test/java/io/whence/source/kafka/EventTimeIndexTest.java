@@ -22,7 +22,8 @@ class EventTimeIndexTest {
   @TempDir private Path directory;
 
   @Test
-  void replicaDecodedWithoutASubject_isRebuiltOnce_andOneIndexedByHeaderIsKept() throws IOException {
+  void replicaDecodedWithoutASubject_isRebuiltOnce_andOneIndexedByHeaderIsKept()
+      throws IOException {
     writeRules("*=registry value\\:/t\nletters=plain header\\:t\n");
     Path decoded = replica("orders");
     Path byHeader = replica("letters");
