@@ -1,6 +1,7 @@
 package io.whence.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -27,9 +29,11 @@ final class ArchiveCache {
   static final String STALE_PARTITION = "orders-1";
 
   private static final int BLOCK_INDEX_FINGERPRINT_AT = 8;
+  private static final int TIMELINE_VERSION_AT = 4;
   private static final int TIMELINE_SUMMARY_SIZE_AT = 8;
   private static final int TIMELINE_FINGERPRINT_AT = 12;
-  private static final int TIMELINE_BLOCK_INDEX_CRC_AT = 48;
+  private static final Map<Integer, Integer> TIMELINE_BLOCK_INDEX_CRC_AT_BY_VERSION =
+      Map.of(1, 48, 2, 56);
 
   private ArchiveCache() {}
 
@@ -58,9 +62,11 @@ final class ArchiveCache {
     int blocksCrc = writeWithCrc(blockIndex, blocks, blocks.limit());
 
     ByteBuffer times = ByteBuffer.wrap(Files.readAllBytes(timeline));
+    int version = times.getInt(TIMELINE_VERSION_AT);
+    assertThat(TIMELINE_BLOCK_INDEX_CRC_AT_BY_VERSION).as("known layouts").containsKey(version);
     times
         .putLong(TIMELINE_FINGERPRINT_AT, fingerprint)
-        .putInt(TIMELINE_BLOCK_INDEX_CRC_AT, blocksCrc);
+        .putInt(TIMELINE_BLOCK_INDEX_CRC_AT_BY_VERSION.get(version), blocksCrc);
     writeWithCrc(timeline, times, times.getInt(TIMELINE_SUMMARY_SIZE_AT));
   }
 

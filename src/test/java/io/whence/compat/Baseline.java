@@ -17,6 +17,7 @@ record Baseline(String release) {
   static final Path ROOT = Path.of("src/test/resources/compat").toAbsolutePath();
   static final List<String> SNAPSHOTS = List.of("stopped", "killed");
   private static final String FIRST_RELEASE = "44194ec";
+  private static final String SECOND_RELEASE = "b2346258";
   private static final Duration TAR_TIMEOUT = Duration.ofMinutes(1);
 
   static List<Baseline> all() throws IOException {
@@ -34,10 +35,26 @@ record Baseline(String release) {
     return all().stream().filter(baseline -> !baseline.release.equals(FIRST_RELEASE)).toList();
   }
 
+  /** Returns the baselines of the releases with event time, decoding and replay. */
+  static List<Baseline> sinceEventTime() throws IOException {
+    return sinceClusterMode().stream()
+        .filter(baseline -> !baseline.release.equals(SECOND_RELEASE))
+        .toList();
+  }
+
   /** Returns the lines of a file in {@link #ROOT} that are neither blank nor comments. */
   static List<String> script(String name) throws IOException {
     return Files.readAllLines(ROOT.resolve(name)).stream()
         .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .toList();
+  }
+
+  /**
+   * Returns a {@link #script} in which each line with {@code EACH} is repeated for every source.
+   */
+  static List<String> commands(String name, List<String> sources) throws IOException {
+    return script(name).stream()
+        .flatMap(line -> sources.stream().map(source -> line.replace("EACH", source)).distinct())
         .toList();
   }
 

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,12 +27,59 @@ class BaselineRecorder {
     Files.createDirectories(Baseline.ROOT.resolve(release));
 
     write(baseline, PublicNames.ofBuild());
+    recordRecords(baseline, temp.toRealPath().resolve("records-written"));
+    recordRecordsResults(baseline, temp.toRealPath().resolve("records-restored"));
     recordData(baseline, temp.toRealPath().resolve("written"));
     recordResults(baseline, temp.toRealPath().resolve("restored"));
     write(baseline, ClientLibraries.publicNames());
     Files.copy(Baseline.ROOT.resolve("policy.yaml"), baseline.file("policy.yaml"));
     Map<String, String> planIds = recordNode(baseline, temp.toRealPath().resolve("node-written"));
     recordNodeResults(baseline, temp.toRealPath().resolve("node-restored"), planIds);
+  }
+
+  private static void recordRecords(Baseline baseline, Path work) throws Exception {
+    Path home = Files.createDirectories(work.resolve("whence"));
+    RecordsWorkload.writeSchemas(baseline.file("schemas.json"));
+    try (KafkaBroker broker = Deployment.startBroker(work.resolve("broker"))) {
+      RecordsWorkload.fillBroker(broker);
+      RecordsWorkload.produceEvents(broker, 0, 1000);
+      InterruptedReplay.prepare(broker, home);
+      try (RecordsServer server = new RecordsServer(baseline, home, broker)) {
+        server.awaitIndexed();
+        for (InterruptedReplay replay : InterruptedReplay.values()) {
+          replay.interrupt(server, broker);
+        }
+        server.stop();
+      }
+      // The indexes lack these records, so a restored server has to resume fetching.
+      RecordsWorkload.produceEvents(broker, 1000, 1010);
+      broker.stop();
+    }
+    baseline.pack("records", home);
+    baseline.pack("records-broker", work.resolve("broker"));
+  }
+
+  private static void recordRecordsResults(Baseline baseline, Path work) throws IOException {
+    List<String> sources = RecordsServer.EVENT_TIME_SOURCES;
+    try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("records-broker", work));
+        RecordsServer server =
+            new RecordsServer(baseline, baseline.unpack("records", work), broker)) {
+      server.awaitIndexed();
+      baseline.write(
+          "records-results.jsonl",
+          Baseline.commands("record-commands.txt", sources).stream()
+              .map(server::run)
+              .map(CliResult::toJson)
+              .toList());
+      for (String source : sources) {
+        baseline.write(
+            source + "-fetched-records.txt",
+            List.of(String.valueOf(server.fetchedRecords(source))));
+      }
+      for (InterruptedReplay replay : InterruptedReplay.values()) {
+        baseline.write(replay.copiesFile(), replay.resume(server, broker));
+      }
+    }
   }
 
   /** Returns the IDs of the stored plans, keyed by their placeholders in {@code requests.txt}. */
@@ -110,20 +156,15 @@ class BaselineRecorder {
   }
 
   private static void recordResults(Baseline baseline, Path work) throws IOException {
-    List<String> commands =
-        Baseline.script("commands.txt").stream()
-            .flatMap(
-                line ->
-                    Stream.of("embedded", "live", "old")
-                        .map(source -> line.replace("EACH", source))
-                        .distinct())
-            .toList();
+    List<String> commands = Baseline.commands("commands.txt", List.of("embedded", "live", "old"));
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("broker", work))) {
       for (String snapshot : Baseline.SNAPSHOTS) {
         try (Deployment deployment = Deployment.restore(baseline.unpack(snapshot, work), broker)) {
           baseline.write(
               snapshot + "-results.jsonl",
               commands.stream().map(deployment::run).map(CliResult::toJson).toList());
+          assertThat(baseline.read(snapshot + "-results.jsonl"))
+              .noneMatch(result -> result.contains("DAMAGED_LOG"));
           baseline.write(snapshot + "-reused-files.txt", deployment.reusedFiles());
           baseline.write(
               snapshot + "-fetched-records.txt",

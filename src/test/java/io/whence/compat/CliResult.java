@@ -27,14 +27,17 @@ record CliResult(String command, int exitCode, JsonArray output) {
   private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
   /**
-   * Clock readings, memory use and free-text messages. These fields must exist but may have any
-   * value.
+   * Clock readings, trends, resource use and free-text messages. These fields must exist but may
+   * have any value.
    */
   private static final Set<String> VARIABLE =
       Set.of(
           "serverTimeMs",
           "stalenessMs",
           "maxStalenessMs",
+          "partitionListAgeMs",
+          "lastDayBytes",
+          "trend",
           "origin",
           "memoryBytes",
           "timelineBytes",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.testkit.KafkaBroker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,6 +61,45 @@ class CompatibilityIT {
         CliResult released = CliResult.fromJson(line);
         node.http().run(released.command()).assertCompatibleWith(released, "HTTP");
       }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.whence.compat.Baseline#sinceEventTime")
+  void eventTimeIndexesDecodedOutputAndResumeFilesOfEarlierRelease_giveTheSameResults(
+      Baseline baseline, @TempDir Path temp) throws IOException {
+    Path work = temp.toRealPath();
+    Path home = baseline.unpack("records", work);
+    try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("records-broker", work))) {
+      try (RecordsServer server = new RecordsServer(baseline, home, broker)) {
+        server.awaitIndexed();
+        for (String line : baseline.read("records-results.jsonl")) {
+          CliResult released = CliResult.fromJson(line);
+          server.run(released.command()).assertCompatibleWith(released, "records");
+        }
+        // An index that depends on registry schemas may be rebuilt, but only once.
+        assertIndexesReused(baseline, server, List.of("json", "header"));
+        for (InterruptedReplay replay : InterruptedReplay.values()) {
+          assertThat(replay.resume(server, broker))
+              .as(replay.copiesFile())
+              .isEqualTo(baseline.read(replay.copiesFile()));
+        }
+        server.stop();
+      }
+      try (RecordsServer restarted = new RecordsServer(baseline, home, broker)) {
+        restarted.awaitIndexed();
+        assertIndexesReused(baseline, restarted, RecordsServer.EVENT_TIME_SOURCES);
+      }
+    }
+  }
+
+  private static void assertIndexesReused(
+      Baseline baseline, RecordsServer server, List<String> sources) throws IOException {
+    for (String source : sources) {
+      assertThat(server.fetchedRecords(source))
+          .as("records fetched by the event-time source %s", source)
+          .isLessThanOrEqualTo(
+              Long.parseLong(baseline.read(source + "-fetched-records.txt").get(0)));
     }
   }
 

@@ -33,6 +33,7 @@ record HttpCalls(ServerProcess server, Map<String, String> tokens) {
   private static final Map<String, Set<String>> VARIABLE_BY_RPC =
       Map.of(
           "PlanReset", Set.of("reason"),
+          "StartIndex", Set.of("index"),
           "DescribeTopic", Set.of("sizeBytes", "segmentCount", "preload", "index"));
 
   /** Returns the status and the response messages, without values that vary between runs. */
