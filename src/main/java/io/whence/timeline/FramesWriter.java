@@ -62,6 +62,22 @@ final class FramesWriter {
     records += (int) length;
   }
 
+  /** Adds the records of existing frames, starting at an offset. */
+  void addFrom(RecordFrames frames, long startOffset) {
+    long[] packed = frames.words();
+    for (int frame = frames.frameOf(startOffset); frame < frames.frameCount(); frame++) {
+      int frameStart = frames.startOfFrame(frame);
+      for (int row = Frame.rowFrom(packed, frameStart, startOffset);
+          row < Frame.rows(packed, frameStart);
+          row++) {
+        long first = Frame.firstOffset(packed, frameStart, row);
+        long skipped = Math.max(0, startOffset - first);
+        long length = Frame.length(packed, frameStart, row) - skipped;
+        add(Frame.timestampMs(packed, frameStart, row), first + skipped, length);
+      }
+    }
+  }
+
   /** Returns the packed frames. At least one record must have been added. */
   RecordFrames toFrames(PartSummary summary, RecordAttributes attributes) {
     writeFrame();

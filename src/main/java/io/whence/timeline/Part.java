@@ -1,7 +1,6 @@
 package io.whence.timeline;
 
 import io.whence.timeline.Staircases.PartSummary;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,10 +60,6 @@ sealed interface Part permits Staircases, RecordFrames {
 
   /** Returns the size of the smallest representation that serves timestamp lookups. */
   int lookupSizeInBytes();
-
-  int writtenBytes();
-
-  void writeTo(ByteBuffer out);
 
   // The remaining methods require a complete part. The bounds of a time range are inclusive, and
   // must not be negative. A search stores its result in "hit" and returns whether it found a

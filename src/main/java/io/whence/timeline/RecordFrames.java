@@ -1,7 +1,6 @@
 package io.whence.timeline;
 
 import io.whence.timeline.Staircases.PartSummary;
-import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,23 +18,8 @@ import org.jspecify.annotations.Nullable;
  * are small. In that case the staircases are stored as well, and timestamp lookups use them instead
  * of the frames. Counting would also have to decode many frames, so it uses {@link
  * SortedTimestamps}.
- *
- * <pre>
- * File layout:
- *   {@link Staircases.PartSummary} with type tag 2, then {@link RecordAttributes}
- *   int32  memory size of the staircases
- *   int32  word count, then for each frame its summary and its words
- *   int8   flags: 1 if the staircases follow, plus 2 if the sorted timestamps follow after them
- * Frame summary:
- *   int64  largest timestamp
- *   int64  smallest timestamp
- *   int32  record count
- *   int32  count of records with a timestamp
- * </pre>
  */
 final class RecordFrames implements Part {
-  static final byte KIND = 2;
-
   static final int MAX_MS = 0;
   static final int MIN_MS = 1;
   static final int COUNTS = 2;
@@ -43,8 +27,6 @@ final class RecordFrames implements Part {
 
   private static final int FAN_OUT_LOG2 = 4;
   private static final int OVERHEAD_BYTES = 128;
-  private static final int HAS_STAIRCASES = 1;
-  private static final int HAS_SORTED_TIMESTAMPS = 2;
 
   /**
    * The staircases are stored only if the ratio of frame rows to staircase rows is at least this
@@ -76,7 +58,7 @@ final class RecordFrames implements Part {
   private int staircaseBytes;
 
   /**
-   * Copies the summaries and frames from a buffer that has the file layout.
+   * Copies the summaries and frames from a buffer that has the layout of {@link FramesFormat}.
    *
    * @throws IllegalArgumentException if the buffer's contents are malformed
    */
@@ -85,7 +67,7 @@ final class RecordFrames implements Part {
     this.attributes = attributes;
     this.staircases = null;
     this.sorted = null;
-    frameCount = countFrames(packed);
+    frameCount = FramesFormat.countFrames(packed);
     int level = 0;
     int nodes = frameCount;
     while (nodesOnLevel(level) > 1 << FAN_OUT_LOG2) {
@@ -98,8 +80,16 @@ final class RecordFrames implements Part {
     summarizeLevels();
   }
 
-  private RecordFrames(
-      RecordFrames frames, @Nullable Staircases staircases, @Nullable SortedTimestamps sorted) {
+  /**
+   * Adds the auxiliary indexes to the frames.
+   *
+   * @param staircaseBytes the memory size of the staircases if they are omitted, or 0 if unknown
+   */
+  RecordFrames(
+      RecordFrames frames,
+      @Nullable Staircases staircases,
+      @Nullable SortedTimestamps sorted,
+      int staircaseBytes) {
     this.summary = frames.summary;
     this.attributes = frames.attributes;
     this.staircases = staircases;
@@ -109,29 +99,7 @@ final class RecordFrames implements Part {
     this.nodeCount = frames.nodeCount;
     this.topLevel = frames.topLevel;
     this.rowCount = frames.rowCount;
-    this.staircaseBytes = staircases == null ? frames.staircaseBytes : staircases.sizeInBytes();
-  }
-
-  private static int countFrames(LongBuffer packed) {
-    int count = 0;
-    int frameStart = 0;
-    while (frameStart + SUMMARY_WORDS < packed.limit()) {
-      long header = packed.get(frameStart + SUMMARY_WORDS);
-      if (Frame.rows(header) == 0) {
-        throw new IllegalArgumentException("frame " + count + " has no rows");
-      }
-      frameStart += SUMMARY_WORDS + Frame.sizeInWords(header);
-      count++;
-    }
-    if (count == 0 || frameStart != packed.limit()) {
-      throw new IllegalArgumentException(
-          "the sizes of the "
-              + count
-              + " frames do not match the buffer size of "
-              + packed.limit()
-              + " words");
-    }
-    return count;
+    this.staircaseBytes = staircases == null ? staircaseBytes : staircases.sizeInBytes();
   }
 
   private int copyFrames(LongBuffer packed) {
@@ -201,6 +169,14 @@ final class RecordFrames implements Part {
 
   boolean hasSortedTimestamps() {
     return sorted != null;
+  }
+
+  @Nullable SortedTimestamps sortedTimestamps() {
+    return sorted;
+  }
+
+  long frameSummary(int frame, int field) {
+    return words[field * nodeCount + nodeCount - frameCount + frame];
   }
 
   long[] words() {
@@ -287,7 +263,7 @@ final class RecordFrames implements Part {
   }
 
   /** Returns the last frame that starts at or below an offset, or frame 0 if there is none. */
-  private int frameOf(long offset) {
+  int frameOf(long offset) {
     int low = offset > summary.lastOffset() ? frameCount - 1 : 0;
     int high = offset <= summary.firstOffset() ? 0 : frameCount - 1;
     while (low < high) {
@@ -522,7 +498,8 @@ final class RecordFrames implements Part {
     return new RecordFrames(
         this,
         StaircaseExtractor.extract(this, rowCount / SPARSE_RATIO),
-        SortedTimestamps.ifFarOutOfOrder(this));
+        SortedTimestamps.ifFarOutOfOrder(this),
+        staircaseBytes);
   }
 
   @Override
@@ -545,7 +522,7 @@ final class RecordFrames implements Part {
     TimelineHit first = new TimelineHit();
     firstFrom(offset, first);
     FramesWriter writer = new FramesWriter(recordCount());
-    copyTo(writer, offset);
+    writer.addFrom(this, offset);
     return writer.toFrames(
         new PartSummary(first.offset(), first.timestampMs(), summary.lastOffset(), false),
         attributes);
@@ -553,21 +530,7 @@ final class RecordFrames implements Part {
 
   @Override
   public void copyTo(FramesWriter writer) {
-    copyTo(writer, 0);
-  }
-
-  private void copyTo(FramesWriter writer, long startOffset) {
-    for (int frame = frameOf(startOffset); frame < frameCount; frame++) {
-      int frameStart = startOfFrame(frame);
-      for (int row = Frame.rowFrom(words, frameStart, startOffset);
-          row < Frame.rows(words, frameStart);
-          row++) {
-        long first = Frame.firstOffset(words, frameStart, row);
-        long skipped = Math.max(0, startOffset - first);
-        long length = Frame.length(words, frameStart, row) - skipped;
-        writer.add(Frame.timestampMs(words, frameStart, row), first + skipped, length);
-      }
-    }
+    writer.addFrom(this, 0);
   }
 
   @Override
@@ -583,65 +546,12 @@ final class RecordFrames implements Part {
     return Math.min(sizeInBytes(), staircaseBytes());
   }
 
-  private int staircaseBytes() {
+  int staircaseBytes() {
     int bytes = staircaseBytes;
     if (bytes == 0) {
       bytes = toStaircases().sizeInBytes();
       staircaseBytes = bytes;
     }
     return bytes;
-  }
-
-  private int writtenWords() {
-    return words.length - startOfFrame(0) + SUMMARY_WORDS * frameCount;
-  }
-
-  @Override
-  public int writtenBytes() {
-    return PartSummary.BYTES
-        + attributes.writtenBytes()
-        + 2 * Integer.BYTES
-        + writtenWords() * Long.BYTES
-        + 1
-        + (staircases == null ? 0 : staircases.writtenBytes())
-        + (sorted == null ? 0 : sorted.writtenBytes());
-  }
-
-  @Override
-  public void writeTo(ByteBuffer out) {
-    summary.writeTo(out, KIND);
-    attributes.writeTo(out);
-    out.putInt(staircaseBytes()).putInt(writtenWords());
-    LongBuffer packed = out.asLongBuffer();
-    for (int frame = 0; frame < frameCount; frame++) {
-      for (int field = 0; field < SUMMARY_WORDS; field++) {
-        packed.put(words[field * nodeCount + nodeCount - frameCount + frame]);
-      }
-      packed.put(words, startOfFrame(frame), Frame.sizeInWords(words[startOfFrame(frame)]));
-    }
-    out.position(out.position() + writtenWords() * Long.BYTES);
-    out.put(
-        (byte)
-            ((staircases == null ? 0 : HAS_STAIRCASES)
-                | (sorted == null ? 0 : HAS_SORTED_TIMESTAMPS)));
-    if (staircases != null) {
-      staircases.writeTo(out);
-    }
-    if (sorted != null) {
-      sorted.writeTo(out);
-    }
-  }
-
-  static RecordFrames readFrom(ByteBuffer in) {
-    PartSummary summary = PartSummary.readFrom(in);
-    RecordAttributes attributes = RecordAttributes.readFrom(in);
-    int staircaseBytes = in.getInt();
-    RecordFrames frames = new RecordFrames(summary, attributes, PackedTable.readWords(in));
-    frames.staircaseBytes = Math.max(0, staircaseBytes);
-    int flags = in.get();
-    return new RecordFrames(
-        frames,
-        (flags & HAS_STAIRCASES) == 0 ? null : Staircases.readFrom(in),
-        (flags & HAS_SORTED_TIMESTAMPS) == 0 ? null : SortedTimestamps.readFrom(in, frames));
   }
 }

@@ -1,8 +1,6 @@
 package io.whence.timeline;
 
 import io.whence.model.TimestampType;
-import io.whence.timeline.Staircases.PartSummary;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -540,66 +538,5 @@ public final class SegmentTimeline {
       bytes -= part.sizeInBytes() - part.lookupSizeInBytes();
     }
     return bytes;
-  }
-
-  private static @Nullable Holes holesOf(Part part) {
-    return part instanceof Staircases runs ? runs.holes() : null;
-  }
-
-  /** Returns how many bytes {@link #writeTo} writes. */
-  public long writtenBytes() {
-    long bytes = Integer.BYTES;
-    for (Part part : partsToWrite()) {
-      Holes holes = holesOf(part);
-      bytes += part.writtenBytes() + (holes == null ? 0 : Integer.BYTES + holes.writtenBytes());
-    }
-    return bytes;
-  }
-
-  /**
-   * Writes the part count and the parts. Then, for each part whose {@link Holes} are known, writes
-   * the part's int32 index and its holes. Index files written by the first Whence release do not
-   * contain the holes.
-   */
-  public void writeTo(ByteBuffer out) {
-    List<Part> writtenParts = partsToWrite();
-    out.putInt(writtenParts.size());
-    writtenParts.forEach(part -> part.writeTo(out));
-    for (int i = 0; i < writtenParts.size(); i++) {
-      Holes holes = holesOf(writtenParts.get(i));
-      if (holes != null) {
-        holes.writeTo(out.putInt(i));
-      }
-    }
-  }
-
-  private List<Part> partsToWrite() {
-    return new SegmentTimelineBuilder(this).packedParts();
-  }
-
-  /**
-   * Reads the output of {@link #writeTo}, which must end at the buffer's limit.
-   *
-   * @throws RuntimeException if the bytes are malformed
-   */
-  public static SegmentTimeline readFrom(ByteBuffer in) {
-    int count = in.getInt();
-    if (count < 0 || count > in.remaining()) {
-      throw new IllegalArgumentException("invalid part count " + count);
-    }
-    Part[] parts = new Part[count];
-    for (int i = 0; i < count; i++) {
-      boolean hasFrames = in.get(in.position() + PartSummary.BYTES - 1) == RecordFrames.KIND;
-      parts[i] = hasFrames ? RecordFrames.readFrom(in) : Staircases.readFrom(in);
-    }
-    while (in.hasRemaining()) {
-      int i = in.getInt();
-      if (!parts[i].summary().ordered()) {
-        throw new IllegalArgumentException(
-            "unexpected list of unused offsets for out-of-order part " + i);
-      }
-      parts[i] = parts[i].toStaircases().withHoles(Holes.readFrom(in));
-    }
-    return new SegmentTimeline(List.of(parts), RecordTail.EMPTY);
   }
 }

@@ -409,8 +409,7 @@ final class Staircases implements Part, OrderedRecords {
         + attributes.sizeInBytes();
   }
 
-  @Override
-  public int writtenBytes() {
+  int writtenBytes() {
     return PartSummary.BYTES
         + ascending.writtenBytes()
         + (descending == null ? 0 : descending.writtenBytes())
@@ -418,8 +417,7 @@ final class Staircases implements Part, OrderedRecords {
   }
 
   /** Writes the summary, the staircases and the record attributes. */
-  @Override
-  public void writeTo(ByteBuffer out) {
+  void writeTo(ByteBuffer out) {
     summary.writeTo(out, (byte) (summary.ordered() ? 1 : 0));
     ascending.writeTo(out);
     if (descending != null) {

@@ -14,6 +14,6 @@ public final class LegacyTimelines {
     Staircases part = timeline.packedIntoOnePart().parts().get(0).toStaircases();
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + part.writtenBytes());
     part.writeTo(bytes.putInt(1));
-    return SegmentTimeline.readFrom(bytes.flip());
+    return TimelineFormat.read(bytes.flip());
   }
 }

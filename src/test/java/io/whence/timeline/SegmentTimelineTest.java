@@ -121,10 +121,10 @@ class SegmentTimelineTest {
   }
 
   private static SegmentTimeline copy(SegmentTimeline timeline) {
-    ByteBuffer bytes = ByteBuffer.allocate((int) timeline.writtenBytes());
-    timeline.writeTo(bytes);
+    ByteBuffer bytes = ByteBuffer.allocate((int) TimelineFormat.writtenBytes(timeline));
+    TimelineFormat.write(timeline, bytes);
     assertThat(bytes.remaining()).isZero();
-    return SegmentTimeline.readFrom(bytes.flip());
+    return TimelineFormat.read(bytes.flip());
   }
 
   private static void checkTrimmed(
@@ -326,11 +326,11 @@ class SegmentTimelineTest {
       builder.addRecord(i, 1000 + i * 7919L % 5000);
     }
     SegmentTimeline timeline = builder.build();
-    ByteBuffer bytes = ByteBuffer.allocate((int) timeline.writtenBytes());
-    timeline.writeTo(bytes);
+    ByteBuffer bytes = ByteBuffer.allocate((int) TimelineFormat.writtenBytes(timeline));
+    TimelineFormat.write(timeline, bytes);
     for (int length = 0; length < bytes.position(); length += 13) {
       ByteBuffer part = ByteBuffer.wrap(bytes.array(), 0, length);
-      assertThatThrownBy(() -> SegmentTimeline.readFrom(part)).isInstanceOf(RuntimeException.class);
+      assertThatThrownBy(() -> TimelineFormat.read(part)).isInstanceOf(RuntimeException.class);
     }
   }
 

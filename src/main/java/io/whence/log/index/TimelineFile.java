@@ -4,6 +4,7 @@ import io.whence.log.file.AtomicFile;
 import io.whence.log.file.SegmentNames;
 import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
+import io.whence.timeline.TimelineFormat;
 import io.whence.timeline.TimelineHit;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -39,7 +40,7 @@ import java.util.Optional;
  * int32  position of the last block; relative base and last offsets of its first batch
  * segment summary and transaction events, see {@link IndexBytes}
  * int32  CRC-32C of all preceding bytes
- * timeline, see {@link SegmentTimeline#writeTo}
+ * timeline, see {@link TimelineFormat}
  * </pre>
  */
 public final class TimelineFile {
@@ -147,9 +148,9 @@ public final class TimelineFile {
   private byte[] encode(
       SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline, long timelineStart) {
     int summaryBytes = FIXED_BYTES + Long.BYTES + IndexBytes.eventsBytes(index) + Integer.BYTES;
-    int timelineBytes = Math.toIntExact(timeline.writtenBytes());
+    int timelineBytes = Math.toIntExact(TimelineFormat.writtenBytes(timeline));
     ByteBuffer out = ByteBuffer.allocate(Math.addExact(summaryBytes, timelineBytes));
-    timeline.writeTo(out.position(summaryBytes).slice());
+    TimelineFormat.write(timeline, out.position(summaryBytes).slice());
     out.position(0);
     out.putInt(MAGIC).putInt(VERSION).putInt(summaryBytes);
     out.putLong(key.fingerprint()).putInt(key.indexIntervalBytes());
@@ -331,7 +332,7 @@ public final class TimelineFile {
       return Optional.empty();
     }
     try {
-      return Optional.of(SegmentTimeline.readFrom(bytes))
+      return Optional.of(TimelineFormat.read(bytes))
           .filter(timeline -> matchesSummary(timeline, summary))
           .map(timeline -> completeIfProvable(timeline, summary));
     } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException e) {

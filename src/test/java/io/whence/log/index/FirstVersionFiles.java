@@ -2,6 +2,7 @@ package io.whence.log.index;
 
 import io.whence.timeline.LegacyTimelines;
 import io.whence.timeline.SegmentTimeline;
+import io.whence.timeline.TimelineFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -37,13 +38,13 @@ public final class FirstVersionFiles {
   private static byte[] downgrade(byte[] current) {
     int currentEnd = ByteBuffer.wrap(current).getInt(SUMMARY_SIZE);
     SegmentTimeline stored =
-        SegmentTimeline.readFrom(ByteBuffer.wrap(current).position(currentEnd).slice());
+        TimelineFormat.read(ByteBuffer.wrap(current).position(currentEnd).slice());
     SegmentTimeline timeline = stored.isEmpty() ? stored : LegacyTimelines.staircasesOnly(stored);
     int end = currentEnd - Long.BYTES;
-    int timelineBytes = (int) timeline.writtenBytes();
+    int timelineBytes = (int) TimelineFormat.writtenBytes(timeline);
     ByteBuffer out = ByteBuffer.allocate(end + timelineBytes);
     out.put(current, 0, LOOKUP_SIZE).put(current, LOOKUP_SIZE + Long.BYTES, end - LOOKUP_SIZE);
-    timeline.writeTo(out.slice());
+    TimelineFormat.write(timeline, out.slice());
     out.putInt(VERSION, 1).putInt(SUMMARY_SIZE, end).putInt(TIMELINE_SIZE, timelineBytes);
     out.putInt(TIMELINE_CRC, IndexBytes.crcOf(out.array(), end, timelineBytes));
     out.putLong(MEMORY_SIZE, timeline.sizeInBytes());

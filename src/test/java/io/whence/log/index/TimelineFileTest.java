@@ -17,6 +17,7 @@ import io.whence.testkit.OracleRecord;
 import io.whence.timeline.LegacyTimelines;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.SegmentTimelineBuilder;
+import io.whence.timeline.TimelineFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -98,8 +99,8 @@ class TimelineFileTest {
   }
 
   private static byte[] bytesOf(SegmentTimeline timeline) {
-    byte[] bytes = new byte[(int) timeline.writtenBytes()];
-    timeline.writeTo(ByteBuffer.wrap(bytes));
+    byte[] bytes = new byte[(int) TimelineFormat.writtenBytes(timeline)];
+    TimelineFormat.write(timeline, ByteBuffer.wrap(bytes));
     return bytes;
   }
 
