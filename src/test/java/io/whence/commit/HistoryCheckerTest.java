@@ -93,6 +93,21 @@ class HistoryCheckerTest {
     return HistoryChecker.violations(model, START_MS, ops, log);
   }
 
+  private String violation() {
+    assertThat(violations()).hasSize(1);
+    return violations().get(0);
+  }
+
+  /** Asserts that the checker blames a call whose logged change differs from the model's. */
+  private void assertWrongWrite(int index) {
+    assertThat(violation()).startsWith(ops.get(index) + " wrote ");
+  }
+
+  /** Asserts that the checker blames a call whose response fits no state. */
+  private void assertImpossibleResponse(int index) {
+    assertThat(violation()).startsWith("no state from ").contains(" produces " + ops.get(index));
+  }
+
   private void replaceResponse(int index, Response response) {
     RecordedOp op = ops.get(index);
     ops.set(index, new RecordedOp(op.id(), op.call(), op.end(), op.request(), response));
@@ -122,19 +137,19 @@ class HistoryCheckerTest {
   @Test
   void commitMissingFromLog_isAViolation() {
     log.remove(1);
-    assertThat(violations()).isNotEmpty();
+    assertWrongWrite(REQUEST);
   }
 
   @Test
-  void lastOffsetChangeMissingFromLog_isAViolation() {
+  void lastRequestMissingFromLog_isAViolation() {
     log.remove(log.size() - 1);
-    assertThat(violations()).isNotEmpty();
+    assertImpossibleResponse(ops.size() - 1);
   }
 
   @Test
   void commitLoggedTwice_isAViolation() {
     log.add(1, log.get(0));
-    assertThat(violations().toString()).contains("written twice");
+    assertThat(violation()).isEqualTo("written twice: " + log.get(0));
   }
 
   @Test
@@ -145,7 +160,7 @@ class HistoryCheckerTest {
         new LoggedChange(
             first.position() + 2, ops.get(REPLAY).id(), "g", first.offsets(), first.requestId()));
     replaceResponse(REPLAY, ops.get(REQUEST).response());
-    assertThat(violations()).isNotEmpty();
+    assertWrongWrite(REPLAY);
   }
 
   @Test
@@ -154,26 +169,27 @@ class HistoryCheckerTest {
         REPLAY,
         new RecordedOp.Results(
             List.of(new RecordedOp.Verdict(CommitOutcome.COMMITTED, 5, 3, "")), true));
-    assertThat(violations().toString()).contains("onwards produces");
+    assertImpossibleResponse(REPLAY);
   }
 
   @Test
   void commitsSwappedInLog_isAViolation() {
     Collections.swap(log, 0, 1);
-    assertThat(violations()).isNotEmpty();
+    assertWrongWrite(COMMIT_SEVEN);
   }
 
   @Test
   void logOrderContradictsCallOrder_isAViolation() {
     Collections.swap(log, log.size() - 2, log.size() - 1);
-    assertThat(violations().toString()).contains("began at state");
+    assertThat(violation())
+        .isEqualTo(ops.get(ops.size() - 1) + " is change 4, but began at state 6");
   }
 
   @Test
   void staleRead_isAViolation() {
     Response five = ops.get(READ_FIVE).response();
     replaceResponse(READ_SEVEN, five);
-    assertThat(violations().toString()).contains("onwards produces");
+    assertImpossibleResponse(READ_SEVEN);
   }
 
   @Test
@@ -188,13 +204,13 @@ class HistoryCheckerTest {
     assertThat(violations()).isEmpty();
     ops.set(
         READ_FIVE, new RecordedOp(first.id(), first.call(), first.end(), first.request(), seven));
-    assertThat(violations()).isNotEmpty();
+    assertImpossibleResponse(READ_SEVEN - 1);
   }
 
   @Test
   void readReturnsDeletedOffset_isAViolation() {
     replaceResponse(READ_NOTHING, ops.get(READ_SEVEN).response());
-    assertThat(violations()).isNotEmpty();
+    assertImpossibleResponse(READ_NOTHING);
   }
 
   @Test
@@ -203,19 +219,20 @@ class HistoryCheckerTest {
         REJECTED_SIX,
         new RecordedOp.Results(
             List.of(new RecordedOp.Verdict(CommitOutcome.FAILED, 7, 7, "CONFLICT")), false));
-    assertThat(violations()).isNotEmpty();
+    assertImpossibleResponse(REJECTED_SIX);
   }
 
   @Test
   void emptyReadWhileGroupStillHasOffsets_isAViolation() {
     replaceResponse(READ_SEVEN, new RecordedOp.Seen(Map.of()));
-    assertThat(violations()).isNotEmpty();
+    // The read fits only after the deletion, which contradicts the commit that follows the read.
+    assertThat(violation()).isEqualTo(ops.get(REQUEST) + " is change 2, but began at state 4");
   }
 
   @Test
   void failedCommitPresentInLog_isAViolation() {
     replaceResponse(COMMIT_SEVEN, new RecordedOp.DiskFailed());
-    assertThat(violations()).isNotEmpty();
+    assertWrongWrite(COMMIT_SEVEN);
   }
 
   @Test
@@ -223,23 +240,23 @@ class HistoryCheckerTest {
     LoggedChange last = log.get(3);
     log.add(
         3, new LoggedChange(last.position(), ops.get(DRY_RUN).id(), "g", log.get(1).offsets(), ""));
-    assertThat(violations()).isNotEmpty();
+    assertWrongWrite(DRY_RUN);
   }
 
   @Test
   void uniqueRequestIdRejectedAsReused_isAViolation() {
     replaceResponse(REPLAY, new RecordedOp.Rejected(ErrorReason.REQUEST_ID_REUSED));
-    assertThat(violations().toString()).contains("no other request used");
+    assertThat(violation()).isEqualTo("no other request used the ID of " + ops.get(REPLAY));
   }
 
   @Test
   void deletionReportsWrongOffset_isAViolation() {
     replaceResponse(DELETE, new RecordedOp.Deleted(List.of(7L)));
-    assertThat(violations()).isNotEmpty();
+    assertWrongWrite(DELETE);
     replaceResponse(DELETE, new RecordedOp.Deleted(List.of(3L)));
     assertThat(violations()).isEmpty();
     replaceResponse(DELETE_UNKNOWN, new RecordedOp.DeletedAll(1));
-    assertThat(violations()).isNotEmpty();
+    assertImpossibleResponse(DELETE_UNKNOWN);
   }
 
   @Test
@@ -249,6 +266,6 @@ class HistoryCheckerTest {
         0,
         new LoggedChange(
             five.position(), five.op(), five.group(), log.get(1).offsets(), five.requestId()));
-    assertThat(violations()).isNotEmpty();
+    assertWrongWrite(COMMIT_FIVE);
   }
 }
