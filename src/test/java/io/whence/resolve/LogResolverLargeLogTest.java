@@ -25,12 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Regression tests for problems with large, old and copied logs that users of other projects have
- * reported.
- */
+/** Tests lookups in large, old and copied logs. */
 @Tag(Tags.SLOW)
-class LargeLogRegressionTest extends WrittenLogFixture {
+class LogResolverLargeLogTest extends WrittenLogFixture {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
 
   @Test
@@ -64,7 +61,7 @@ class LargeLogRegressionTest extends WrittenLogFixture {
 
   @Test
   void randomLogs_timeAndOffsetLookups_findTheSameRecord() {
-    System.out.println("LargeLogRegressionTest seed=" + SEED);
+    System.out.println("LogResolverLargeLogTest seed=" + SEED);
     for (int i = 0; i < 200; i++) {
       RandomLog random = new RandomLogGenerator(SEED + i).generate();
       random.write(directory);

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Regression tests for lookup problems that users of other projects have reported. */
-class LookupRegressionTest extends WrittenLogFixture {
+/** Tests lookups on small, explicit logs. {@link RandomLogOracleTest} covers random ones. */
+class LogResolverTest extends WrittenLogFixture {
   private static final long DAY_MS = 86_400_000;
 
   @ParameterizedTest

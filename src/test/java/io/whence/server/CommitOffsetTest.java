@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
@@ -15,6 +16,9 @@ import io.whence.v1.CommitOutcome;
 import io.whence.v1.CommitResult;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.OffsetResult;
+import io.whence.v1.OffsetStatus;
+import io.whence.v1.TrimEntry;
+import io.whence.v1.TrimLogRequest;
 import jakarta.inject.Inject;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -31,6 +35,7 @@ class CommitOffsetTest {
   private static int topics;
 
   @Inject GrpcServerHandle server;
+  @Inject MeterRegistry registry;
 
   private Client client;
   private String topic;
@@ -224,6 +229,106 @@ class CommitOffsetTest {
         group.request(entry(topic, 0, 4), entry(topic, 1, -1)).build(),
         "entries[1].next_offset: -1 is negative");
     assertThat(group.fetch().getExists()).isFalse();
+  }
+
+  /** In other tools, a commit that was retried after a newer commit rewound the group. */
+  @Test
+  void lateRetryOfAnOlderCommit_isRejected() {
+    CommitOffsetRequest.Builder late = group.request(entry(topic, 0, 6)).setRequestId("late");
+    group.commit(group.request(entry(topic, 0, 8)).setRequestId("newer"));
+    CommitResult retry = group.commit(late).getResults(0);
+    assertFailed(retry, "REGRESSION");
+    assertThat(retry.getOffsetNow()).isEqualTo(8);
+    CommitResult explicitRewind = group.commit(entry(topic, 0, 6).setAllowRewind(true));
+    assertThat(explicitRewind.getOffsetNow()).isEqualTo(6);
+  }
+
+  /** In other tools, committing a lower offset silently rewound the group. */
+  @Test
+  void commitBelowCurrentOffset_requiresAllowRewind() {
+    group.commit(entry(topic, 0, 9));
+    CommitResult lower = group.commit(entry(topic, 0, 2));
+    assertFailed(lower, "REGRESSION");
+    assertThat(lower.getError().getMetadataMap())
+        .containsEntry("committed_offset", "9")
+        .containsEntry("offset", "2");
+    CommitResult wrong = group.commit(entry(topic, 0, 2).setExpectedOffset(8).setAllowRewind(true));
+    assertFailed(wrong, "CONFLICT");
+    assertThat(wrong.getError().getMetadataMap()).containsEntry("committed_offset", "9");
+    CommitResult right = group.commit(entry(topic, 0, 2).setExpectedOffset(9).setAllowRewind(true));
+    assertThat(right.getOutcome()).isEqualTo(CommitOutcome.COMMIT_OUTCOME_COMMITTED);
+    assertThat(right.getOffsetBefore()).isEqualTo(9);
+  }
+
+  /**
+   * In other tools, when a timestamp lookup found no record, its result of -1 was committed as the
+   * offset.
+   */
+  @Test
+  void commitOfOffsetMinusOne_isRejected() {
+    StatusRuntimeException failure = Client.failure(() -> group.commit(entry(topic, 0, -1)));
+    assertThat(Client.reason(failure)).isEqualTo("INVALID_ARGUMENT");
+    assertThat(failure.getStatus().getDescription()).startsWith("entries[0].next_offset: -1 is ");
+    assertThat(group.fetch().getExists()).isFalse();
+  }
+
+  /** KAFKA-16371: one oversized metadata string left the rest of its batch pending. */
+  @Test
+  void commitWithOversizedMetadata_failsOnlyThatPartition() {
+    assertFailed(
+        group
+            .commit(
+                group.request(entry(topic, 0, 1).setMetadata("m".repeat(4097)), entry(topic, 1, 0)))
+            .getResults(0),
+        "METADATA_TOO_LARGE");
+    assertThat(group.fetch(topic, 0).getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_NO_OFFSET);
+    assertThat(group.fetch(topic, 1).getCommitted().getNextOffset()).isZero();
+    CommitResult longest = group.commit(entry(topic, 0, 1).setMetadata("é".repeat(4096)));
+    assertThat(longest.getOutcome()).isEqualTo(CommitOutcome.COMMIT_OUTCOME_COMMITTED);
+  }
+
+  /** KAFKA-12660: failed commits were counted as commits. */
+  @Test
+  void metrics_distinguishFailedFromSuccessfulCommits() {
+    String wide = "wide-" + topic;
+    client.topic(wide, 13);
+    double committed = commits("committed");
+    double tooLarge = commits("metadata_too_large");
+    CommitOffsetRequest.Builder request = group.request();
+    for (int i = 0; i < 13; i++) {
+      request.addEntries(entry(wide, i, 0).setMetadata("m".repeat(i < 10 ? 1 : 5000)));
+    }
+    group.commit(request);
+    assertThat(commits("committed") - committed).isEqualTo(10);
+    assertThat(commits("metadata_too_large") - tooLarge).isEqualTo(3);
+  }
+
+  /** In other tools, offsets outside the log were accepted. */
+  @Test
+  void commitOfOutOfRangeOffset_isRejectedUnlessAllowOutOfRangeIsSet() {
+    String shortTopic = "short-" + topic;
+    client.topic(shortTopic, 1, LongStream.range(T, T + 10).toArray());
+    client.log.trimLog(
+        TrimLogRequest.newBuilder()
+            .addEntries(TrimEntry.newBuilder().setTopic(shortTopic).setBeforeOffset(5))
+            .build());
+    CommitResult above = group.commit(entry(shortTopic, 0, 11));
+    assertFailed(above, "OFFSET_OUT_OF_RANGE");
+    assertThat(above.getError().getMetadataMap())
+        .containsEntry("offset", "11")
+        .containsEntry("log_start_offset", "5")
+        .containsEntry("end_offset", "10");
+    assertFailed(group.commit(entry(shortTopic, 0, 3)), "OFFSET_OUT_OF_RANGE");
+    assertThat(group.commit(entry(shortTopic, 0, 3).setAllowOutOfRange(true)).getOffsetNow())
+        .isEqualTo(3);
+    assertThat(group.commit(entry(shortTopic, 0, 5)).getOffsetNow()).isEqualTo(5);
+    assertThat(group.commit(entry(shortTopic, 0, 10)).getOffsetNow()).isEqualTo(10);
+    assertThat(group.commit(entry(shortTopic, 0, 11).setAllowOutOfRange(true)).getOffsetNow())
+        .isEqualTo(11);
+  }
+
+  private double commits(String result) {
+    return registry.counter("whence.commits", "result", result).count();
   }
 
   private void assertRejected(CommitOffsetRequest request, String start) {

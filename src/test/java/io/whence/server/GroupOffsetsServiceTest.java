@@ -1,16 +1,24 @@
 package io.whence.server;
 
+import static io.whence.server.CommitOffsetTest.assertFailed;
 import static io.whence.server.GroupClient.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.groups.Tuple.tuple;
 
+import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
+import io.whence.v1.ChangeCause;
+import io.whence.v1.CommitOutcome;
+import io.whence.v1.CommitResult;
 import io.whence.v1.DeleteGroupRequest;
 import io.whence.v1.DeleteOffsetRequest;
 import io.whence.v1.DeleteOffsetResult;
+import io.whence.v1.DeleteTopicRequest;
+import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.FetchOffsetRequest;
 import io.whence.v1.GroupKind;
@@ -19,12 +27,15 @@ import io.whence.v1.GroupQuery;
 import io.whence.v1.GroupSummary;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.OffsetChange;
 import io.whence.v1.OffsetResult;
 import io.whence.v1.OffsetStatus;
 import io.whence.v1.TopicPartitions;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +48,7 @@ class GroupOffsetsServiceTest {
   private static int topics;
 
   @Inject GrpcServerHandle server;
+  @Inject FakePlan plan;
 
   private Client client;
   private String topic;
@@ -258,6 +270,116 @@ class GroupOffsetsServiceTest {
                 .getStatus()
                 .getDescription())
         .startsWith("topics: ");
+  }
+
+  /**
+   * In other tools, operators could not identify the client that had committed a much older offset.
+   */
+  @Test
+  void offsetHistory_listsEveryChangeWithItsWriter() {
+    group.commit(group.request(entry(topic, 0, 3)).setWriter("app-1").setRequestId("a"));
+    group.commit(group.request(entry(topic, 0, 1).setAllowRewind(true)).setWriter("intern"));
+    group.commit(group.request(entry(topic, 0, 2)));
+    OffsetResult fetched = group.fetch(topic, 0);
+    assertThat(fetched.getHistoryList())
+        .extracting(OffsetChange::getOffsetBefore, OffsetChange::getOffsetAfter)
+        .containsExactly(tuple(1L, 2L), tuple(3L, 1L), tuple(0L, 3L));
+    assertThat(fetched.getHistory(2).hasOffsetBefore()).isFalse();
+    assertThat(fetched.getHistory(2).getWriter()).isEqualTo("app-1");
+    assertThat(fetched.getHistory(2).getRequestId()).isEqualTo("a");
+    assertThat(fetched.getHistory(1).getWriter()).isEqualTo("intern");
+    assertThat(fetched.getHistory(0).getWriter()).startsWith("127.0.0.1:");
+    assertThat(fetched.getHistoryList())
+        .allSatisfy(
+            change -> {
+              assertThat(change.getChangedAtMs()).isEqualTo(T);
+              assertThat(change.getCause()).isEqualTo(ChangeCause.CHANGE_CAUSE_COMMIT);
+            });
+  }
+
+  /** In other tools, a commit without a client timestamp expired within a minute. */
+  @Test
+  void commit_usesServerClockForCommitTimeAndExpiry() throws Exception {
+    group.commit(entry(topic, 0, 1));
+    plan.groups().expire().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    OffsetResult fetched = group.fetch(topic, 0);
+    assertThat(fetched.getCommitted().getCommitTimeMs()).isEqualTo(T);
+    assertThat(fetched.getCommitted().getExpiresAtMs())
+        .isEqualTo(T + Duration.ofDays(7).toMillis());
+  }
+
+  /** KAFKA-10048: offset 0 was mistaken for no commit. */
+  @Test
+  void committedOffsetZero_isDistinguishedFromNoCommit() {
+    group.commit(entry(topic, 0, 0));
+    OffsetResult fetched = group.fetch(topic, 0);
+    assertThat(fetched.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
+    assertThat(fetched.hasCommitted()).isTrue();
+    assertThat(fetched.getCommitted().getNextOffset()).isZero();
+    GroupClient groupWithoutCommits = new GroupClient(client, "never-" + topic);
+    assertThat(groupWithoutCommits.fetch().getExists()).isFalse();
+    assertThat(groupWithoutCommits.fetch(topic, 0).hasCommitted()).isFalse();
+  }
+
+  /**
+   * In other tools, after a topic was recreated, the group's old offsets prevented it from reading
+   * any records.
+   */
+  @Test
+  void topicRecreated_committedOffsetBeyondNewLogEnd_isReportedAsStale() {
+    group.commit(entry(topic, 0, 3));
+    recreate(2);
+    assertStale();
+  }
+
+  /**
+   * In other tools, a recreated topic had already grown past the group's old offset, so the group
+   * skipped its first records.
+   */
+  @Test
+  void topicRecreated_committedOffsetWithinNewLog_isReportedAsStale() {
+    group.commit(entry(topic, 0, 3));
+    recreate(10);
+    assertStale();
+    CommitResult withoutTopicId = group.commit(entry(topic, 0, 6));
+    assertFailed(withoutTopicId, "STALE_TOPIC");
+    String id =
+        client
+            .log
+            .describeTopic(DescribeTopicRequest.newBuilder().setTopic(topic).build())
+            .getTopic()
+            .getTopicId();
+    assertThat(withoutTopicId.getError().getMetadataMap()).containsEntry("topic_id", id);
+    assertThat(group.commit(entry(topic, 0, 1).setTopicId(id)).getOutcome())
+        .isEqualTo(CommitOutcome.COMMIT_OUTCOME_COMMITTED);
+    assertThat(group.fetch(topic, 0).getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
+  }
+
+  /** In other tools, JavaScript clients rounded large offsets. */
+  @Test
+  void offsetTooLargeForDoublePrecision_isPreservedInProtobufAndJson() throws Exception {
+    long large = (1L << 53) + 1;
+    group.commit(entry(topic, 0, large).setAllowOutOfRange(true));
+    OffsetResult fetched = group.fetch(topic, 0);
+    assertThat(fetched.getCommitted().getNextOffset()).isEqualTo(large);
+    String json = JsonFormat.printer().print(fetched);
+    assertThat(json).contains("\"nextOffset\": \"9007199254740993\"");
+    OffsetResult.Builder parsed = OffsetResult.newBuilder();
+    JsonFormat.parser().merge(json, parsed);
+    assertThat(parsed.build()).isEqualTo(fetched);
+  }
+
+  private void assertStale() {
+    OffsetResult fetched = group.fetch(topic, 0);
+    assertThat(fetched.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_STALE_TOPIC);
+    assertThat(fetched.getCommitted().getTopicId()).hasSize(22);
+  }
+
+  private void recreate(long records) {
+    client.log.deleteTopic(DeleteTopicRequest.newBuilder().setTopic(topic).build());
+    assertThat(group.fetch(topic, 0).getStatus())
+        .isEqualTo(OffsetStatus.OFFSET_STATUS_UNKNOWN_TOPIC);
+    client.topic(topic, 2, LongStream.range(T, T + records).toArray());
   }
 
   private GroupQuery.Builder query(TopicPartitions... topics) {

@@ -34,9 +34,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the packaged server for failures that were publicly reported in other gRPC servers. */
+/** Tests the packaged server's gRPC transport: large messages, mass cancellation and keepalives. */
 @Tag(Tags.SLOW)
-class GrpcRegressionProcessIT {
+class GrpcTransportProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int MANY_PARTITIONS = 20_000;
   private static final int CANCELLED = 5_000;

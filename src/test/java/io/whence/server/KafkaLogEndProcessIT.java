@@ -46,12 +46,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Regression tests, against a real broker, for commit and lag bugs that were reported in other
- * tools.
- */
+/** Tests commits and lag at the end of a Kafka log, with transactions and concurrent writes. */
 @Tag(Tags.SLOW)
-class CommitAndLagRegressionProcessIT {
+class KafkaLogEndProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int LAG_REQUESTS = 300;
   private static final IsolationLevel COMMITTED = IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;

@@ -4,10 +4,15 @@ import io.whence.log.SegmentInfo;
 import io.whence.log.file.LogEvents;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
+import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetRange;
+import io.whence.model.Position;
+import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
+import io.whence.resolve.LogResolver;
 import io.whence.testkit.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** A leader log with a manual clock and pausable flushes. Not thread-safe. */
 public final class ManualClockLog implements LogEvents, AutoCloseable {
@@ -53,6 +59,19 @@ public final class ManualClockLog implements LogEvents, AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Opens a log in which each append rolls a new segment, unless the settings override that. */
+  static ManualClockLog withSmallSegments(Path directory, ManualClock clock, Object... settings) {
+    return new ManualClockLog(
+        directory,
+        clock,
+        Stream.concat(Stream.of("segment.bytes", 1024), Stream.of(settings)).toArray());
+  }
+
+  Resolution resolve(Position position) {
+    return new LogResolver()
+        .resolve(log.snapshot(), position, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
   }
 
   public PartitionLog log() {

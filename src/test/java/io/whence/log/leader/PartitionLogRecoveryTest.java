@@ -3,16 +3,24 @@ package io.whence.log.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.log.TestLogs;
 import io.whence.log.file.Damage;
+import io.whence.log.file.SegmentNames;
+import io.whence.log.index.BlockIndexFile;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
+import io.whence.model.Position.AtOrAfter;
+import io.whence.model.Position.Latest;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogResolver;
+import io.whence.testkit.Directories;
+import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +37,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionLogRecoveryTest {
+  private static final long NOW = 1_700_000_000_000L;
+  private static final long HOUR = 3_600_000;
+
+  private final ManualClock clock = new ManualClock(NOW);
   @TempDir private Path directory;
 
   @Test
@@ -329,6 +341,103 @@ class PartitionLogRecoveryTest {
       assertThat(testLog.disk.readBytes()).isBetween(first, first + 20 * 61);
       testLog.assertExact();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1000})
+  void timeIndexPaddedWithZeros_isRebuiltAndRetentionDeletesNoSegment(int entries)
+      throws IOException {
+    try (ManualClockLog log = open("retention.ms", HOUR)) {
+      log.append(NOW);
+      log.append(NOW + 5);
+    }
+    Path timeIndex = SegmentNames.path(directory, 0, SegmentNames.TIME_INDEX);
+    byte[] originalIndex = Files.readAllBytes(timeIndex);
+    Files.write(timeIndex, new byte[12 * entries], StandardOpenOption.APPEND);
+
+    try (ManualClockLog log = open("retention.ms", HOUR)) {
+      log.retainAfter(HOUR);
+
+      assertThat(log.baseOffsets()).containsExactly(0L, 1L);
+      assertThat(log.resolve(new AtOrAfter(NOW + 1)).offset()).isEqualTo(1);
+      assertThat(Files.readAllBytes(timeIndex)).isEqualTo(originalIndex);
+      assertThat(log.events()).singleElement().asString().contains(".timeindex");
+    }
+  }
+
+  @Test
+  void open_oneIndexCorrupt_scansOnlyThatSegment() throws IOException {
+    try (ManualClockLog log = open()) {
+      for (int i = 0; i < 20; i++) {
+        log.append(NOW + i);
+      }
+    }
+    corruptByte(SegmentNames.path(directory, 0, BlockIndexFile.SUFFIX), 60);
+    corruptByte(SegmentNames.path(directory, 7, SegmentNames.LOG), 200);
+
+    try (ManualClockLog log = open()) {
+      // The corrupt segment was not read, so its corruption is undetected.
+      assertThat(log.log().snapshot().damages()).isEmpty();
+      assertThat(log.resolve(new AtOrAfter(NOW)).offset()).isZero();
+      // Reading it fails rather than returning a wrong record.
+      assertThatThrownBy(() -> TestLogs.offsets(log.log().snapshot()))
+          .isInstanceOfSatisfying(
+              WhenceException.class,
+              failure -> assertThat(failure.reason()).isEqualTo(ErrorReason.DAMAGED_LOG));
+    }
+  }
+
+  @Test
+  void open_afterCrash_scansOnlyAfterTheCheckpoint(@TempDir Path crashDirectory)
+      throws IOException {
+    // Keep the directory name, because the index files use it to identify their partition.
+    Path copy = crashDirectory.resolve(directory.getFileName());
+    try (ManualClockLog log = open("segment.bytes", 1 << 20)) {
+      for (int i = 0; i < 100; i++) {
+        log.append(NOW + i);
+      }
+      Directories.copy(directory, copy); // Copying an open log simulates a crash.
+    }
+    corruptByte(SegmentNames.path(copy, 0, SegmentNames.LOG), 200);
+
+    try (ManualClockLog log = new ManualClockLog(copy, clock)) {
+      assertThat(log.log().snapshot().damages()).isEmpty();
+      assertThat(log.resolve(new Latest()).offset()).isEqualTo(100);
+      assertThat(log.resolve(new AtOrAfter(NOW + 99)).offset()).isEqualTo(99);
+    }
+  }
+
+  @Test
+  void corruptionFoundOnOpen_isReportedOnEveryReopen() throws IOException {
+    try (ManualClockLog log = open("segment.bytes", 1 << 20)) {
+      for (int i = 0; i < 3; i++) {
+        log.append(NOW + i);
+      }
+    }
+    corruptByte(SegmentNames.path(directory, 0, SegmentNames.LOG), 200);
+    Files.delete(SegmentNames.path(directory, 0, BlockIndexFile.SUFFIX));
+
+    for (int attempt = 0; attempt < 3; attempt++) {
+      try (ManualClockLog log = open("segment.bytes", 1 << 20)) {
+        assertThat(log.log().snapshot().damages()).as("reopen %d", attempt).hasSize(1);
+        assertThatThrownBy(() -> log.resolve(new AtOrAfter(NOW)))
+            .isInstanceOf(WhenceException.class);
+        log.append(NOW + 10 + attempt);
+      }
+    }
+  }
+
+  private static void corruptByte(Path file, long position) throws IOException {
+    try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+      bytes.seek(position);
+      int old = bytes.read();
+      bytes.seek(position);
+      bytes.write(old ^ 0x55);
+    }
+  }
+
+  private ManualClockLog open(Object... settings) {
+    return ManualClockLog.withSmallSegments(directory, clock, settings);
   }
 
   private static long corruptBatch(LeaderLogFixture testLog, Path log, int nearPosition)

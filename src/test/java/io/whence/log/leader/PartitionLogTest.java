@@ -1,18 +1,27 @@
 package io.whence.log.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.log.LogSnapshot;
+import io.whence.log.index.TimestampHealth;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
+import io.whence.model.Outcome;
+import io.whence.model.Position.AtOrAfter;
+import io.whence.model.Position.Latest;
+import io.whence.model.Resolution;
 import io.whence.model.TimestampType;
 import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
+import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class PartitionLogTest {
+  private static final long NOW = 1_700_000_000_000L;
+
+  private final ManualClock clock = new ManualClock(NOW);
   @TempDir private Path directory;
 
   @ParameterizedTest
@@ -145,31 +157,6 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_batchWouldExceedSegmentBytes_rollsNewSegment() {
-    int batch;
-    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory.resolve("a"))) {
-      testLog.append(1);
-      batch = (int) testLog.snapshot().sizeBytes();
-    }
-    // The first log's segment is slightly too small for 20 batches. The second fits exactly 20.
-    try (LeaderLogFixture testLog =
-            LeaderLogFixture.open(directory.resolve("b"), "segment.bytes", 20 * (batch - 1));
-        LeaderLogFixture exactFit =
-            LeaderLogFixture.open(directory.resolve("c"), "segment.bytes", 20 * batch)) {
-      for (int i = 0; i < 20; i++) {
-        testLog.append(1);
-        exactFit.append(1);
-      }
-      assertThat(testLog.baseOffsets()).containsExactly(0L, 19L);
-      assertThat(exactFit.baseOffsets()).containsExactly(0L);
-      exactFit.append(1);
-      assertThat(exactFit.baseOffsets()).containsExactly(0L, 20L);
-      testLog.reopen().assertExact();
-      exactFit.reopen().assertExact();
-    }
-  }
-
-  @Test
   void append_largerThanSegment_isRejectedAndWritesNothing() {
     try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.bytes", 1024)) {
       WhenceException failure = testLog.failingAppend(new long[100]);
@@ -192,50 +179,6 @@ class PartitionLogTest {
       assertThat(failure.metadata()).containsEntry("limit_bytes", "200");
       assertThat(testLog.append(2).startOffset()).isEqualTo(1);
       testLog.assertExact();
-    }
-  }
-
-  @Test
-  void append_recordTimestampsSpanMoreThanSegmentMs_rollsSegmentRegardlessOfWallClock() {
-    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.ms", 1000)) {
-      testLog.append(10_000);
-      testLog.setClock(900_000_000);
-      testLog.append(11_000);
-      testLog.append(100); // An earlier timestamp does not roll.
-      assertThat(testLog.baseOffsets()).containsExactly(0L);
-      testLog.append(11_001);
-      assertThat(testLog.baseOffsets()).containsExactly(0L, 3L);
-      testLog.reopen().assertExact();
-    }
-  }
-
-  @Test
-  void append_toEmptySegmentOlderThanSegmentMs_doesNotRollNewSegment() {
-    try (LeaderLogFixture testLog = LeaderLogFixture.open(directory, "segment.ms", 1)) {
-      testLog.setClock(Long.MAX_VALUE / 2);
-      testLog.append(5);
-      assertThat(testLog.baseOffsets()).containsExactly(0L);
-    }
-  }
-
-  @Test
-  void append_offsetOrTimeIndexFull_rollsNewSegment() {
-    // An index of 36 bytes fits 4 offset entries or 3 time entries. One time entry is reserved for
-    // the entry that is written when the segment is sealed.
-    try (LeaderLogFixture increasingTimes =
-            LeaderLogFixture.open(
-                directory.resolve("a"), "index.interval.bytes", 0, "segment.index.bytes", 36);
-        LeaderLogFixture constantTimes =
-            LeaderLogFixture.open(
-                directory.resolve("b"), "index.interval.bytes", 0, "segment.index.bytes", 36)) {
-      for (int i = 0; i < 10; i++) {
-        increasingTimes.append(100 + i);
-        constantTimes.append(100);
-      }
-      assertThat(increasingTimes.baseOffsets()).containsExactly(0L, 3L, 6L, 9L);
-      assertThat(constantTimes.baseOffsets()).containsExactly(0L, 5L);
-      increasingTimes.reopen().assertExact();
-      constantTimes.reopen().assertExact();
     }
   }
 
@@ -336,5 +279,83 @@ class PartitionLogTest {
     testLog.expect(new OffsetRange(0, 2), 1, 2);
     testLog.load().assertExact();
     testLog.close();
+  }
+
+  @Test
+  void latestOffset_excludesRecordsThatAreNotYetFsynced() {
+    try (ManualClockLog log = open()) {
+      for (int i = 0; i < 10; i++) {
+        log.append(NOW);
+      }
+      log.pauseDisk();
+      CompletableFuture<OffsetRange> pending = log.append(NOW + 1, NOW + 2, NOW + 3);
+
+      assertThat(log.resolve(new Latest()).offset()).isEqualTo(10);
+      assertThat(log.resolve(new AtOrAfter(NOW + 1)).outcome()).isEqualTo(Outcome.AFTER_END);
+      assertThat(pending).isNotDone();
+
+      log.resumeDisk();
+      assertThat(log.resolve(new Latest()).offset()).isEqualTo(13);
+      assertThat(log.resolve(new AtOrAfter(NOW + 1)).offset()).isEqualTo(10);
+      assertThat(pending).isCompletedWithValue(new OffsetRange(10, 13));
+    }
+  }
+
+  @Test
+  void lookup_timestampAfterLastRecord_returnsLogEndOffset() {
+    try (ManualClockLog log = open()) {
+      for (int i = 0; i < 10; i++) {
+        log.append(NOW);
+      }
+      Resolution result = log.resolve(new AtOrAfter(NOW + 1));
+      log.append(NOW + 1);
+
+      assertThat(result.outcome()).isEqualTo(Outcome.AFTER_END);
+      assertThat(result.bounds().endOffset()).isEqualTo(10);
+      assertThat(log.resolve(new AtOrAfter(NOW + 1)).offset()).isEqualTo(10);
+    }
+  }
+
+  @Test
+  void logAppendTimeTopic_ignoresFutureProducerTimestamp() {
+    long in2099 = 4_070_908_800_000L;
+    try (ManualClockLog log = open("message.timestamp.type", "LogAppendTime")) {
+      log.append(in2099, in2099 + 1);
+
+      Resolution result = log.resolve(new AtOrAfter(NOW - 1000));
+      assertThat(result.offset()).isZero();
+      assertThat(Objects.requireNonNull(result.record()).timestampMs()).isEqualTo(NOW);
+      assertThat(log.resolve(new AtOrAfter(NOW + 1)).outcome()).isEqualTo(Outcome.AFTER_END);
+      TimestampHealth times = log.log().snapshot().segments().get(0).timestamps();
+      assertThat(times.minTimestampMs()).hasValue(NOW);
+      assertThat(times.maxTimestampMs()).hasValue(NOW);
+    }
+  }
+
+  @Test
+  void append_timestampInNanoseconds_failsWithErrorIdentifyingTheRecord() {
+    try (ManualClockLog log = open()) {
+      CompletableFuture<OffsetRange> append = log.append(NOW, 1_700_000_000_000_000_000L);
+
+      assertThat(append).isCompletedExceptionally();
+      assertThatThrownBy(append::join)
+          .isInstanceOf(CompletionException.class)
+          .cause()
+          .isInstanceOfSatisfying(
+              WhenceException.class,
+              failure -> {
+                assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_TIMESTAMP);
+                assertThat(failure.metadata()).containsEntry("record_index", "1");
+              });
+      assertThat(log.resolve(new Latest()).offset()).isZero();
+    }
+    try (ManualClockLog log = open("message.timestamp.after.max.ms", Long.MAX_VALUE)) {
+      log.append(NOW, 1_700_000_000_000_000_000L);
+      assertThat(log.resolve(new AtOrAfter(NOW + 1)).offset()).isEqualTo(1);
+    }
+  }
+
+  private ManualClockLog open(Object... settings) {
+    return ManualClockLog.withSmallSegments(directory, clock, settings);
   }
 }

@@ -6,6 +6,11 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.TestLogs;
 import io.whence.log.file.SegmentNames;
 import io.whence.model.OffsetRange;
+import io.whence.model.Outcome;
+import io.whence.model.Position.AtOrAfter;
+import io.whence.model.Position.Earliest;
+import io.whence.model.Position.Latest;
+import io.whence.model.Resolution;
 import io.whence.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +18,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +36,7 @@ class RetentionTest {
 
   @BeforeEach
   void openLog() {
-    log = open("retention.ms", HOUR);
+    log = ManualClockLog.withSmallSegments(directory, clock, "retention.ms", HOUR);
   }
 
   @AfterEach
@@ -100,7 +104,7 @@ class RetentionTest {
     log.retainAfter(HOUR + 1);
     log.close();
 
-    log = open("retention.ms", HOUR);
+    log = ManualClockLog.withSmallSegments(directory, clock, "retention.ms", HOUR);
 
     assertThat(log.baseOffsets()).containsExactly(1L);
     assertThat(log.log().snapshot().logStartOffset()).isEqualTo(1);
@@ -218,15 +222,24 @@ class RetentionTest {
     assertThat(TestLogs.offsets(log.log().snapshot())).isEmpty();
   }
 
-  private void reopen(Object... settings) {
-    log.close();
-    log = open(settings);
+  @Test
+  void allRecordsExpired_earliestOffsetEqualsLatestOffset() {
+    for (int i = 0; i < 10; i++) {
+      log.append(NOW);
+    }
+
+    log.retainAfter(HOUR + 1);
+
+    assertThat(log.resolve(new Earliest()).offset()).isEqualTo(10);
+    assertThat(log.resolve(new Latest()).offset()).isEqualTo(10);
+    Resolution result = log.resolve(new AtOrAfter(0));
+    assertThat(result.outcome()).isEqualTo(Outcome.EMPTY);
+    assertThat(result.bounds().endOffset()).isEqualTo(10);
+    assertThat(result.affectedByDeletion()).isTrue();
   }
 
-  private ManualClockLog open(Object... settings) {
-    return new ManualClockLog(
-        directory,
-        clock,
-        Stream.concat(Stream.of("segment.bytes", 1024), Stream.of(settings)).toArray());
+  private void reopen(Object... settings) {
+    log.close();
+    log = ManualClockLog.withSmallSegments(directory, clock, settings);
   }
 }
