@@ -19,6 +19,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 
@@ -33,6 +34,9 @@ final class RegistryClient {
   private static final int MAX_RETRIES = 3;
   private static final long FIRST_RETRY_DELAY_MS = 250;
   private static final long MAX_RETRY_DELAY_MS = 2_000;
+
+  /** Matches Apicurio's errors for missing objects, but not the plain one for a wrong URL. */
+  private static final Pattern MISSING_ARTIFACT = Pattern.compile("\\wNotFoundException");
 
   private final RegistrySettings settings;
 
@@ -94,8 +98,7 @@ final class RegistryClient {
   private Optional<JsonObject> getArtifact(String url, String path) throws IOException {
     String artifact = RegistrySettings.apicurioUrl(url) + path;
     Response content = requestWithRetries(artifact);
-    if (content.status() == 404
-        && String.valueOf(content.object().get("name")).matches("\"\\w+NotFoundException\"")) {
+    if (content.status() == 404 && MISSING_ARTIFACT.matcher(content.body()).find()) {
       return Optional.empty();
     } else if (content.status() != 200) {
       throw unexpected(url, content.status());
