@@ -7,6 +7,8 @@ import io.whence.service.call.Dispatcher;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ExportServiceGrpc;
+import io.whence.v1.GetSchemaRequest;
+import io.whence.v1.GetSchemaResponse;
 
 /** Passes ExportService calls to the dispatcher. Never blocks. */
 @GrpcService
@@ -23,5 +25,10 @@ class ExportGrpcService extends ExportServiceGrpc.ExportServiceImplBase {
   public void exportRecords(
       ExportRecordsRequest request, StreamObserver<ExportRecordsResponse> observer) {
     ServerStreamCall.run(dispatcher, operations.exportRecords, request, observer);
+  }
+
+  @Override
+  public void getSchema(GetSchemaRequest request, StreamObserver<GetSchemaResponse> observer) {
+    UnaryCall.run(dispatcher, operations.getSchema, request, observer);
   }
 }

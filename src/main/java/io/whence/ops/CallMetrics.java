@@ -28,6 +28,7 @@ public class CallMetrics implements CallListener {
           "StreamResolveTimestamp",
           "WatchTimestamp",
           "ExportRecords",
+          "GetSchema",
           "ResolveWindow",
           "ResolveOffset",
           "ListNodes",

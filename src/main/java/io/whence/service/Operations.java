@@ -41,6 +41,7 @@ import io.whence.service.topic.ExportHandler;
 import io.whence.service.topic.IndexHandlers;
 import io.whence.service.topic.ListNodesHandler;
 import io.whence.service.topic.ReadHandler;
+import io.whence.service.topic.SchemaHandler;
 import io.whence.service.topic.TopicDescriptions;
 import io.whence.service.topic.TopicEstimates;
 import io.whence.service.topic.TopicHandlers;
@@ -71,6 +72,8 @@ import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
+import io.whence.v1.GetSchemaRequest;
+import io.whence.v1.GetSchemaResponse;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
 import io.whence.v1.ListNodesRequest;
@@ -120,6 +123,8 @@ public final class Operations {
       lookup("ListNodes", LOOKUP, ListNodesHandler::list);
   public final Operation<ReadRequest, ReadResponse> read;
   public final Operation.Streaming<ExportRecordsRequest, ExportRecordsResponse> exportRecords;
+  public final Operation<GetSchemaRequest, GetSchemaResponse> getSchema =
+      lookup("GetSchema", WRITE, sync(SchemaHandler::get));
   public final Operation<CommitOffsetRequest, EncodedMessage> commitOffset =
       write("CommitOffset", COMMIT, CommitHandler::commit, encoded -> 0);
   public final Operation<ApplyResetRequest, ApplyResetResponse> applyReset;

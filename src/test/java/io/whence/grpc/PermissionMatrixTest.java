@@ -84,9 +84,11 @@ class PermissionMatrixTest {
     try (PolicyServer readOnly = new PolicyServer(directory, hasPolicy, true)) {
       for (String rpc : rpcs()) {
         SampleCall sample = SampleCall.of(rpc);
+        String allowed = rpc.equals("GetSchema") ? "has no Schema Registry" : "^OK";
         assertThat(readOnly.root.call(rpc, sample.request()))
             .as(rpc)
-            .startsWith(sample.mutates() ? "PERMISSION_DENIED this server is read-only" : "OK");
+            .containsPattern(
+                sample.mutates() ? "^PERMISSION_DENIED this server is read-only" : allowed);
       }
     }
   }

@@ -35,6 +35,22 @@ class ReplayAccessTest {
   }
 
   @Test
+  void getSchema_requiresWriteOnTheDestinationAndReadRecordsOnTheOrigin() throws Exception {
+    String request = "source: 'a' topic: 'orders' origin_topic: 'payroll'";
+    String write = "permissions: write, sources: a, topics: orders";
+    String read = "permissions: read-records, sources: a, topics: payroll";
+    try (PolicyServer server = new PolicyServer(directory, true, false)) {
+      server.grant(write, read.replace("payroll", "orders"));
+      assertThat(server.user.call("GetSchema", request)).startsWith("PERMISSION_DENIED");
+      server.grant(write.replace("orders", "payroll"), read);
+      assertThat(server.user.call("GetSchema", request)).startsWith("PERMISSION_DENIED");
+
+      server.grant(write, read);
+      assertThat(server.user.call("GetSchema", request)).contains("has no Schema Registry");
+    }
+  }
+
+  @Test
   void appendOfReplayedRecordsOnReadOnlyServer_isDenied() throws Exception {
     try (PolicyServer server = new PolicyServer(directory, false, true)) {
       assertThat(server.withToken("").call("Append", COPY)).contains("PERMISSION_DENIED");

@@ -31,6 +31,7 @@ record SampleCall(String permission, boolean mutates, String request) {
       DeleteOffset reset mutation group: 'billing' topics {topic: 'orders'}
       DeleteGroup admin mutation group: 'billing'
       Append write mutation entries {topic: 'orders' records {value: 'v'}}
+      GetSchema write query topic: 'orders'
       CreateTopic admin mutation topic: 'orders-new'
       DeleteTopic admin mutation topic: 'payroll'
       StartIndex admin mutation topic: 'orders'
@@ -40,9 +41,13 @@ record SampleCall(String permission, boolean mutates, String request) {
 
   /**
    * Returns a pattern that matches an authorized call's result. The index RPCs fail after
-   * authorization, because the test server has no Kafka source.
+   * authorization, because the test server has no Kafka source. GetSchema needs a second
+   * permission.
    */
   static String authorized(String rpc) {
+    if (rpc.equals("GetSchema")) {
+      return "^PERMISSION_DENIED.*read-records";
+    }
     return rpc.endsWith("Index") ? "does not index on demand" : "^OK";
   }
 

@@ -13,6 +13,8 @@ import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
+import io.whence.v1.GetSchemaRequest;
+import io.whence.v1.GetSchemaResponse;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc.GroupOffsetsServiceBlockingStub;
 import io.whence.v1.HistogramServiceGrpc;
@@ -188,6 +190,12 @@ public final class Client implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       throw new CallFailedException(server, e);
     }
+  }
+
+  public GetSchemaResponse schema(GetSchemaRequest request) {
+    return invoke(
+        stub -> stub.getSchema(request),
+        ExportServiceGrpc.newBlockingStub(channel).withDeadlineAfter(timeout));
   }
 
   public GetHistogramResponse histogram(GetHistogramRequest request) {

@@ -9,6 +9,7 @@ import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.GetSchemaRequest;
 import io.whence.v1.OffsetQuery;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ResolveOffsetRequest;
@@ -96,6 +97,8 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
       return append.getEntriesList().stream().map(AppendEntry::getTopic);
     } else if (request instanceof DescribeTopicRequest describe) {
       return Stream.of(describe.getTopic());
+    } else if (request instanceof GetSchemaRequest schema) {
+      return Stream.of(schema.getTopic());
     } else if (request instanceof GetHistogramRequest histogram) {
       return Stream.of(histogram.getTopic());
     }
