@@ -100,7 +100,8 @@ class Wiring {
         limits.recordsPerAppend(),
         limits.callsInFlight(),
         limits.callsInFlightPerConnection(),
-        limits.defaultDeadline());
+        limits.defaultDeadline(),
+        (int) config.values().grpc().maxInboundMessageSize().asLongValue());
   }
 
   @Produces

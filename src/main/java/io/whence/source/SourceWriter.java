@@ -40,6 +40,11 @@ public interface SourceWriter {
   /** Appends one batch atomically, without blocking. Batches of a partition keep their order. */
   CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch);
 
+  /** Returns the total time for which produce quotas have throttled this writer so far. */
+  default long throttleTimeMs() {
+    return 0;
+  }
+
   /**
    * Advances log start offsets in the given order. If the call is cancelled, the remaining trims
    * are skipped.

@@ -78,6 +78,11 @@ final class WriterView implements SourceWriter {
   }
 
   @Override
+  public long throttleTimeMs() {
+    return writer.throttleTimeMs();
+  }
+
+  @Override
   public List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation) {
     Map<Trim, WhenceException> denials = new HashMap<>();
     // Each value is the "before" field of an audit event: the partition's log start offset, or an

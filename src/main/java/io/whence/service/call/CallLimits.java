@@ -10,6 +10,7 @@ import java.time.Duration;
  * @param appendRecords the maximum number of records per Append call
  * @param callsInFlight the maximum number of queued and running calls, across all connections
  * @param defaultDeadline the timeout of calls that have no deadline
+ * @param requestBytes the maximum size of a request, which the transport enforces
  */
 public record CallLimits(
     int partitions,
@@ -17,7 +18,26 @@ public record CallLimits(
     int appendRecords,
     int callsInFlight,
     int callsInFlightPerConnection,
-    Duration defaultDeadline) {
+    Duration defaultDeadline,
+    int requestBytes) {
+  /** Creates the limits for in-process calls, whose requests can have any size. */
+  public CallLimits(
+      int partitions,
+      int offsets,
+      int appendRecords,
+      int callsInFlight,
+      int callsInFlightPerConnection,
+      Duration defaultDeadline) {
+    this(
+        partitions,
+        offsets,
+        appendRecords,
+        callsInFlight,
+        callsInFlightPerConnection,
+        defaultDeadline,
+        Integer.MAX_VALUE);
+  }
+
   public CallLimits {
     if (partitions < 1
         || offsets < 1

@@ -40,6 +40,7 @@ public final class AppendHandler {
     SourceWriter writer = scope.writer(request.getSource());
     String source = scope.source(request.getSource()).name();
     scope.listener().onPartitions(scope.rpc(), batches.size());
+    long earlierThrottleTimeMs = writer.throttleTimeMs();
     List<CompletableFuture<AppendResult>> results = new ArrayList<>(batches.size());
     for (int i = 0; i < batches.size(); i++) {
       scope.cancellation().check();
@@ -47,7 +48,7 @@ public final class AppendHandler {
     }
     return Uni.createFrom()
         .completionStage(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)))
-        .map(ignored -> response(results))
+        .map(ignored -> response(results, writer.throttleTimeMs() - earlierThrottleTimeMs))
         .invoke(response -> auditReplay(request, response, source, scope));
   }
 
@@ -79,8 +80,9 @@ public final class AppendHandler {
     }
   }
 
-  private static AppendResponse response(List<CompletableFuture<AppendResult>> results) {
-    AppendResponse.Builder response = AppendResponse.newBuilder();
+  private static AppendResponse response(
+      List<CompletableFuture<AppendResult>> results, long throttleTimeMs) {
+    AppendResponse.Builder response = AppendResponse.newBuilder().setThrottleTimeMs(throttleTimeMs);
     results.forEach(result -> response.addResults(result.join()));
     return response.build();
   }

@@ -56,16 +56,13 @@ public final class TopicDescriptions {
       throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
     if (request.getCheckWritable()) {
-      Map<String, String> settings =
-          scope.writer(request.getSource()).fetchAppendSettings(request.getTopic());
-      // A producer that partitions by key needs the current partition count.
-      return PartitionLookups.checkTopics(
-              scope.source(request.getSource()),
-              MetadataCheck.CURRENT,
-              List.of(request.getTopic()),
-              scope.brokerWait())
-          .chain(() -> describe(request.toBuilder().clearCheckWritable().build(), scope))
-          .map(response -> response.toBuilder().putAllConfig(settings).build());
+      DescribeTopicRequest plainRequest =
+          request.toBuilder().clearCheckWritable().clearTrialBatch().build();
+      return WritableTopicCheck.check(request, scope)
+          .chain(
+              appendFields ->
+                  describe(plainRequest, scope)
+                      .map(response -> response.toBuilder().mergeFrom(appendFields).build()));
     }
     List<Integer> requestedPartitions = request.getPartitionsList();
     for (int i = 0; i < requestedPartitions.size(); i++) {

@@ -117,6 +117,7 @@ class AppendHandlerTest {
                   case "name" -> "only";
                   case "isFollower" -> false;
                   case "isReady" -> true;
+                  case "throttleTimeMs" -> 0L;
                   case "append" -> disk.apply((TopicPartition) args[0]);
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
