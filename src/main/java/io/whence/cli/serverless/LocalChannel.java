@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.smallrye.mutiny.Multi;
 import io.whence.cli.output.BadInputException;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -153,15 +155,25 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
     LocalCall<Q, R> call =
         new LocalCall<>(
-            (request, signal) -> dispatch(method, request, signal),
+            (request, signal) -> dispatch(method, request, signal, timeoutOf(options)),
             Objects.requireNonNullElse(options.getExecutor(), Runnable::run));
     lastCall = call;
     return call;
   }
 
+  /** Returns the channel's timeout, unless the call has a later deadline. */
+  private Duration timeoutOf(CallOptions options) {
+    Deadline deadline = options.getDeadline();
+    long nanos = deadline == null ? 0 : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+    return Duration.ofNanos(Math.max(nanos, timeout.toNanos()));
+  }
+
   @SuppressWarnings("unchecked") // An RPC and its operation have the same message types.
   private <Q, R> Multi<R> dispatch(
-      MethodDescriptor<Q, R> method, Q request, RequestContext.Signal signal) {
+      MethodDescriptor<Q, R> method,
+      Q request,
+      RequestContext.Signal signal,
+      Duration callTimeout) {
     Object operation = operation(Objects.requireNonNull(method.getBareMethodName()));
     if (operation == operations.watchTimestamp) {
       throw new BadInputException(
@@ -172,7 +184,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
     sources.openFor(request);
     // The timeout starts here, because scanning a large directory can take minutes.
     RequestContext context =
-        new RequestContext(caller, OptionalLong.empty(), signal).withTimeout(timeout);
+        new RequestContext(caller, OptionalLong.empty(), signal).withTimeout(callTimeout);
     if (operation instanceof Operation.Streaming<?, ?> stream) {
       return dispatcher.stream((Operation.Streaming<Q, R>) stream, request, context);
     }
