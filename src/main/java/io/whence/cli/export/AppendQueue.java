@@ -1,6 +1,7 @@
 package io.whence.cli.export;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.v1.AppendLimits;
 import io.whence.v1.ExportRange;
 import io.whence.v1.RecordData;
 import java.io.IOException;
@@ -28,17 +29,13 @@ import org.jspecify.annotations.Nullable;
  * deadlines. Thread-safe.
  */
 final class AppendQueue {
-  /** The maximum size of an Append request, which is half of the server's default limit. */
-  private static final int MAX_REQUEST_BYTES = 2 << 20;
-
-  private static final int MAX_REQUEST_RECORDS = 10_000;
-
   /**
    * The queue's capacity. It fits one Fetch response, so that reading and appending can overlap.
    */
   private static final int MAX_GROUPS = 6;
 
   private final ReplayState state;
+  private final RequestLimit limit;
 
   @GuardedBy("this")
   private final Queue<BatchGroup> groups = new ArrayDeque<>();
@@ -55,6 +52,26 @@ final class AppendQueue {
 
   @GuardedBy("this")
   private boolean closed;
+
+  /** The most that one Append request holds, unless it has only one record. */
+  record RequestLimit(int records, int bytes) {
+    /** Half of a server's default size limit. */
+    static final RequestLimit DEFAULT = new RequestLimit(10_000, 2 << 20);
+
+    /** Lowers the default to a server's limits. A request has at most one entry per record. */
+    static RequestLimit within(AppendLimits server, int partitionCount) {
+      int records = Math.min(DEFAULT.records, server.getMaxRecordCount());
+      return new RequestLimit(
+          partitionCount > server.getMaxEntryCount()
+              ? Math.min(records, server.getMaxEntryCount())
+              : records,
+          Math.min(DEFAULT.bytes, server.getMaxRequestBytes() / 2));
+    }
+
+    boolean allows(int recordCount, long byteCount) {
+      return recordCount <= records && byteCount <= bytes;
+    }
+  }
 
   /** The records of one {@link BatchGroup} that are written to the same destination partition. */
   static final class Batch {
@@ -81,12 +98,9 @@ final class AppendQueue {
     long bytes;
   }
 
-  AppendQueue(ReplayState state) {
+  AppendQueue(ReplayState state, RequestLimit limit) {
     this.state = state;
-  }
-
-  static boolean fitsRequest(int records, long bytes) {
-    return records <= MAX_REQUEST_RECORDS && bytes <= MAX_REQUEST_BYTES;
+    this.limit = limit;
   }
 
   /** Waits for capacity and adds a group. Returns false if an append has failed. */
@@ -130,7 +144,7 @@ final class AppendQueue {
         if (!batch.acknowledged
             && blockedPartitions.add(batch.partition)
             && (request.isEmpty()
-                || fitsRequest(records + batch.records.size(), bytes + batch.bytes))) {
+                || limit.allows(records + batch.records.size(), bytes + batch.bytes))) {
           request.add(batch);
           records += batch.records.size();
           bytes += batch.bytes;

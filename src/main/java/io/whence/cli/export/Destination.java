@@ -1,8 +1,6 @@
 package io.whence.cli.export;
 
-import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
-import com.google.protobuf.CodedOutputStream;
 import io.whence.cli.export.DestinationOptions.Partitioning;
 import io.whence.cli.export.DestinationOptions.Timestamps;
 import io.whence.cli.options.Client;
@@ -12,31 +10,33 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Plurals;
 import io.whence.cli.serverless.LocalChannel;
 import io.whence.v1.AppendRequest;
+import io.whence.v1.AppendResponse;
 import io.whence.v1.AppendResult;
 import io.whence.v1.Compression;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.PartitionDescription;
+import io.whence.v1.ReadRequest;
+import io.whence.v1.ReadResponse;
 import io.whence.v1.RecordData;
-import io.whence.v1.RecordHeader;
 import io.whence.v1.TopicSummary;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The topic that the replay command copies records to. Validates each record against the topic's
  * configuration. Several threads may call {@link #append} while one thread prepares records.
  */
 final class Destination implements AutoCloseable {
-  private static final int MAX_BATCH_BYTES = 900 << 10; // Below the default max.message.bytes.
-  private static final int BATCH_HEADER_BYTES = 61;
-  private static final int RECORD_OVERHEAD_BYTES = 36;
-  private static final int HEADER_OVERHEAD_BYTES = 15;
-
   final TopicSummary topic;
 
   /** Identifies the destination in messages, by its Whence source name or its broker addresses. */
   final String cluster;
+
+  final DestinationSizes sizes;
 
   private final Client client;
   private final DestinationOptions options;
@@ -45,9 +45,13 @@ final class Destination implements AutoCloseable {
   private final Compression compression;
   private final boolean compacted;
   private final boolean logAppendTime;
-  private final long maxMessageBytes;
   private final long maxAgeMs;
   private final long maxAheadMs;
+  private final List<PartitionDescription> partitions;
+  private final HeaderFilter headerFilter;
+  private final AtomicBoolean reportedQuota = new AtomicBoolean();
+  private KeyPlacement placement;
+  private boolean warnedOfMisplacedKey;
   private long retentionMs;
   private boolean warnedOfMissingTimestamp;
 
@@ -69,7 +73,16 @@ final class Destination implements AutoCloseable {
     String policy = settings.getOrDefault("cleanup.policy", "delete");
     compacted = policy.contains("compact");
     logAppendTime = "LogAppendTime".equals(settings.get("message.timestamp.type"));
-    maxMessageBytes = numericSetting("max.message.bytes");
+    String batchLimit =
+        numericSetting("segment.bytes") < numericSetting("max.message.bytes")
+            ? "segment.bytes"
+            : "max.message.bytes";
+    sizes =
+        new DestinationSizes(
+            client, description, batchLimit, numericSetting(batchLimit), compression, this::warn);
+    partitions = description.getPartitionsList();
+    headerFilter = new HeaderFilter(options.droppedHeaders);
+    placement = KeyPlacement.observed(topic, new KeySample(topic.getPartitionCount()));
     retentionMs = policy.contains("delete") ? numericSetting("retention.ms") : Long.MAX_VALUE;
     long maxDifferenceMs = numericSetting("message.timestamp.difference.max.ms");
     maxAgeMs = Math.min(maxDifferenceMs, numericSetting("message.timestamp.before.max.ms"));
@@ -85,7 +98,11 @@ final class Destination implements AutoCloseable {
     try {
       client.localChannel().ifPresent(LocalChannel::allowAppends);
       DescribeTopicRequest request =
-          TopicSummaries.request(source, options.topic).setCheckWritable(true).build();
+          DescribeTopicRequest.newBuilder()
+              .setSource(source)
+              .setTopic(options.topic)
+              .setCheckWritable(true)
+              .build();
       Destination destination =
           new Destination(client, client.log(log -> log.describeTopic(request)), options, output);
       destination.warnAboutSettings();
@@ -116,11 +133,63 @@ final class Destination implements AutoCloseable {
     if (compacted) {
       warn("is compacted, so each copy replaces any newer value of its key");
     }
+    List<PartitionDescription> failed =
+        partitions.stream().filter(PartitionDescription::hasError).toList();
+    if (!failed.isEmpty()) {
+      warn(
+          "has %s in which writes may fail, such as partition %s: %s"
+              .formatted(
+                  Plurals.count(failed.size(), "unavailable partition"),
+                  failed.get(0).getPartition(),
+                  failed.get(0).getError().getMessage()));
+    }
   }
 
   private void warn(String text) {
     output.progress("");
     output.warn(topic.getTopic() + " " + text);
+  }
+
+  /** Samples the topic's keys for a new replay, to place its keys or to find misplaced ones. */
+  void sampleKeys() throws IOException {
+    KeySample sample =
+        topic.getPartitionCount() == 1 ? new KeySample(1) : KeySample.take(partitions, this::read);
+    placement =
+        partitionsByKey()
+            ? KeyPlacement.choose(topic, sample, options.partitioner, this::warn)
+            : KeyPlacement.observed(topic, sample);
+  }
+
+  private ReadResponse read(ReadRequest.Builder request) {
+    return client.log(
+        log -> log.read(request.setSource(topic.getSource()).setTopic(topic.getTopic()).build()));
+  }
+
+  /** Continues with the rule of the first run, because another one would split keys. */
+  void resumeWith(KeyPartitioner rule) {
+    if (options.partitioner != null && options.partitioner != rule) {
+      throw new BadInputException(
+          "--partitioner",
+          "the resumed replay places keys by %s; remove --partitioner, or specify a new resume file"
+              .formatted(rule));
+    }
+    placement = KeyPlacement.resumed(topic, rule);
+  }
+
+  boolean partitionsByKey() {
+    return options.partitioning == Partitioning.key;
+  }
+
+  KeyPlacement placement() {
+    return placement;
+  }
+
+  /**
+   * Returns whether one partition can receive records from several, given the number of original
+   * topics and their total number of partitions with records.
+   */
+  boolean mixesPartitions(long topicCount, long partitionCount) {
+    return (partitionsByKey() ? partitionCount : topicCount) > 1;
   }
 
   /**
@@ -155,26 +224,41 @@ final class Destination implements AutoCloseable {
    */
   int partition(ReplayRecord copy) {
     int count = topic.getPartitionCount();
-    if (options.partitioning == Partitioning.key) {
+    if (partitionsByKey()) {
       return copy.data().hasKey()
-          ? KeyPartitioner.partition(copy.data().getKey(), count)
+          ? placement.partition(copy)
           : Math.max(0, copy.partition()) % count;
     }
     if (copy.partition() == ReplayRecord.NO_PARTITION) {
       throw rejectionError(copy, "has no partition; add one, or use --partition-by key");
     }
     requirePartition(copy.partition(), copy.location());
+    if (!warnedOfMisplacedKey && placement.isMisplaced(copy.data().getKey(), copy.partition())) {
+      warnedOfMisplacedKey = true;
+      warn(
+          "has producers that put the key of %s in another partition than %s; to keep each key in one partition, use --partition-by key"
+              .formatted(copy.location(), copy.partition()));
+    }
     return copy.partition();
   }
 
   /** Throws if the replay keeps partition numbers and the destination lacks this partition. */
   void requirePartition(int partition, String location) {
-    if (options.partitioning != Partitioning.key && partition >= topic.getPartitionCount()) {
+    if (!partitionsByKey() && partition >= topic.getPartitionCount()) {
       throw new BadInputException(
           "--partition-by",
           "%s: %s has no partition %s; use --partition-by key"
               .formatted(location, topic.getTopic(), partition));
     }
+  }
+
+  /**
+   * Throws if a record could not be written. Unlike {@link #prepare}, this also determines the
+   * compressed size of a large record, which takes a request.
+   */
+  void check(ReplayRecord copy) {
+    partition(copy);
+    sizes.checkCompressed(prepare(copy), copy.location());
   }
 
   /** Returns the record to append, or throws if the topic would reject it. */
@@ -190,48 +274,19 @@ final class Destination implements AutoCloseable {
     if (options.timestamps == Timestamps.keep && !logAppendTime) {
       checkTimestamp(copy);
     }
-    if (maxRecordBytes(original) + BATCH_HEADER_BYTES > maxMessageBytes
-        && compression == Compression.COMPRESSION_NONE
-        && singleRecordBatchBytes(original) > maxMessageBytes) {
-      throw rejectionError(
-          copy,
-          "exceeds max.message.bytes=%s of %s; raise that setting, or add --compression zstd"
-              .formatted(maxMessageBytes, topic.getTopic()));
+    RecordData record = headerFilter.apply(original);
+    if (options.timestamps == Timestamps.now) {
+      record = record.toBuilder().clearTimestampMs().build();
     }
-    return options.timestamps == Timestamps.now
-        ? original.toBuilder().clearTimestampMs().build()
-        : original;
+    sizes.check(record, copy.location());
+    return record;
   }
 
-  /** Returns an upper bound of a record's size, both in a request and in a Kafka batch. */
-  static int maxRecordBytes(RecordData record) {
-    int size = RECORD_OVERHEAD_BYTES + record.getKey().size() + record.getValue().size();
-    for (int i = 0; i < record.getHeadersCount(); i++) {
-      RecordHeader header = record.getHeaders(i);
-      // A UTF-16 code unit takes at most three bytes in UTF-8.
-      size += HEADER_OVERHEAD_BYTES + 3 * header.getKey().length() + header.getValue().size();
-    }
-    return size;
-  }
-
-  /** Returns the size of an uncompressed Kafka batch that holds only this record. */
-  private static int singleRecordBatchBytes(RecordData record) {
-    // The attributes, timestamp delta and offset delta take one byte each.
-    int size =
-        3
-            + lengthPrefixedSize(record.getKey().size())
-            + lengthPrefixedSize(record.getValue().size());
-    size += CodedOutputStream.computeSInt32SizeNoTag(record.getHeadersCount());
-    for (RecordHeader header : record.getHeadersList()) {
-      size +=
-          lengthPrefixedSize(Utf8.encodedLength(header.getKey()))
-              + lengthPrefixedSize(header.getValue().size());
-    }
-    return BATCH_HEADER_BYTES + lengthPrefixedSize(size);
-  }
-
-  private static int lengthPrefixedSize(int bytes) {
-    return CodedOutputStream.computeSInt32SizeNoTag(bytes) + bytes;
+  /** Warns about each --drop-header that had no effect, which is probably a typing error. */
+  void reportUnusedGlobs() {
+    headerFilter
+        .unusedGlobs()
+        .forEach(glob -> output.warn("--drop-header " + glob + " removed no header"));
   }
 
   private void checkTimestamp(ReplayRecord copy) {
@@ -263,14 +318,6 @@ final class Destination implements AutoCloseable {
     return new BadInputException("--to-topic", copy.location() + ": the record " + problem);
   }
 
-  /**
-   * Returns the batch size limit. It is below {@code max.message.bytes}, because compression can
-   * enlarge a batch.
-   */
-  int maxBatchBytes() {
-    return (int) Math.min(MAX_BATCH_BYTES, maxMessageBytes / 10 * 9 - BATCH_HEADER_BYTES);
-  }
-
   /** Sends one Append request. Each batch succeeds or fails independently. */
   List<AppendResult> append(List<AppendQueue.Batch> batches) {
     AppendRequest.Builder request = AppendRequest.newBuilder().setSource(topic.getSource());
@@ -282,7 +329,11 @@ final class Destination implements AutoCloseable {
                 .setPartition(batch.partition)
                 .setCompression(compression)
                 .addAllRecords(batch.records));
-    return client.log(log -> log.append(request.build())).getResultsList();
+    AppendResponse response = AppendCalls.send(client, request.build());
+    if (response.getThrottleTimeMs() > 0 && !reportedQuota.getAndSet(true)) {
+      warn("is written at the rate of a Kafka produce quota, such as producer_byte_rate");
+    }
+    return response.getResultsList();
   }
 
   /**

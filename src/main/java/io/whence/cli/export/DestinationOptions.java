@@ -10,6 +10,8 @@ import io.whence.cli.serverless.LocalChannel;
 import io.whence.v1.Compression;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -67,9 +69,23 @@ final class DestinationOptions {
       names = "--partition-by",
       paramLabel = "RULE",
       description =
-          "How to choose the partition: key (hash the key, as Kafka's Java producer does) or number"
-              + " (keep the partition number). Default: number, if the partition counts are equal.")
+          "How to choose the partition: key (as the destination's producers do) or number (keep the"
+              + " partition number). Default: number, if the partition counts are equal.")
   @Nullable Partitioning partitioning;
+
+  @Option(
+      names = "--partitioner",
+      paramLabel = "RULE",
+      description =
+          "Hash for --partition-by key: ${COMPLETION-CANDIDATES}. Default: the one that fits the"
+              + " destination's recent keys.")
+  @Nullable KeyPartitioner partitioner;
+
+  @Option(
+      names = "--drop-header",
+      paramLabel = "GLOB",
+      description = "Remove the headers with matching names, such as 'kafka_dlt-*'. Repeatable.")
+  List<String> droppedHeaders = new ArrayList<>();
 
   @Option(
       names = "--timestamps",
@@ -105,6 +121,9 @@ final class DestinationOptions {
    * Opens the destination on a separate connection, because appends run concurrently with reads.
    */
   Destination open(ServerOptions server, Client inputClient, OutputOptions output) {
+    if (partitioner != null && partitioning != Partitioning.key) {
+      throw new BadInputException("--partitioner", "--partitioner requires --partition-by key");
+    }
     if (commandConfig != null && bootstrap == null) {
       throw new BadInputException(
           "--to-command-config", "--to-command-config requires --to-bootstrap-server");

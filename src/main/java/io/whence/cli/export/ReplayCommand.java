@@ -59,6 +59,11 @@ public final class ReplayCommand implements Callable<Integer> {
   private boolean apply;
 
   @Option(
+      names = "--dry-run",
+      description = "Only count and check the records. This is the default.")
+  private boolean dryRun;
+
+  @Option(
       names = "--from-file",
       paramLabel = "FILE",
       description =
@@ -79,6 +84,10 @@ public final class ReplayCommand implements Callable<Integer> {
     if (rate != null && !(rate > 0)) {
       throw new BadInputException("--rate", "--rate " + rate + ": must be above 0");
     }
+    if (apply && dryRun) {
+      throw new BadInputException(
+          "--dry-run", "--dry-run cannot be combined with --apply; remove one");
+    }
     rejectUnusedOptions();
     Window window = selection.validate();
     try (Client client = selection.connect(server);
@@ -86,14 +95,15 @@ public final class ReplayCommand implements Callable<Integer> {
         ReplayInput input =
             file == null
                 ? new TopicInput(client, server.source(), selection, window, isolation(), output())
-                : new FileInput(file, client, server.source(), output())) {
+                : new MergedFileInput(
+                    new FileInput(file, client, server.source(), output()), output())) {
       ReplayState.Identity identity =
           ReplayState.Identity.of(
               hash(input), destination.topic, describeClusters(client, destination));
       ReplayState state =
           resume != null && Files.exists(resume)
-              ? load(resume, identity)
-              : input.plan(identity, destination);
+              ? load(resume, identity, destination)
+              : plan(input, identity, destination);
       long total = apply ? copy(input, state, destination) : preview(input, state, destination);
       return total == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
     } catch (IOException e) {
@@ -105,8 +115,28 @@ public final class ReplayCommand implements Callable<Integer> {
     }
   }
 
-  private ReplayState load(Path resumeFile, ReplayState.Identity identity) {
+  private ReplayState plan(
+      ReplayInput input, ReplayState.Identity identity, Destination destination)
+      throws IOException, InterruptedException {
+    destination.sampleKeys();
+    ReplayState state = input.plan(identity, destination);
+    KeyPlacement placement = destination.placement();
+    state.usePartitioner(placement.rule());
+    // Reject a key whose partition is unknown before the first write. A file is already checked.
+    if (apply && file == null && destination.partitionsByKey() && !placement.isCertain()) {
+      input.read(
+          state.withRanges(state.remaining()),
+          (copy, range, offset) -> destination.partition(copy));
+    }
+    return state;
+  }
+
+  private ReplayState load(
+      Path resumeFile, ReplayState.Identity identity, Destination destination) {
     ReplayState state = ReplayState.load(resumeFile, identity);
+    if (destination.partitionsByKey()) {
+      destination.resumeWith(state.partitioner());
+    }
     if (state.isBounded()) {
       // A bounded replay skips some offsets, so it can miss records with out-of-order timestamps.
       output().warn("bounded result: this replay does not search all offsets for late records");
@@ -162,8 +192,8 @@ public final class ReplayCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns a hash of the input and of the options that select or partition the records. A replay
-   * can resume only if this hash is unchanged.
+   * Returns a hash of the input and of the options that select, partition or change the records. A
+   * replay can resume only if this hash is unchanged.
    */
   private String hash(ReplayInput input) throws IOException {
     String options =
@@ -171,7 +201,7 @@ public final class ReplayCommand implements Callable<Integer> {
             .filter(
                 argument ->
                     (selectsRecords(argument) && !name(argument).equals("--schema-registry"))
-                        || name(argument).equals("--partition-by"))
+                        || name(argument).matches("--(partition-by|drop-header)"))
             .map(argument -> name(argument) + argument.originalStringValues())
             .sorted()
             .collect(Collectors.joining("\n"));
@@ -191,8 +221,7 @@ public final class ReplayCommand implements Callable<Integer> {
     input.read(
         state,
         (copy, range, offset) -> {
-          destination.partition(copy);
-          destination.prepare(copy);
+          destination.check(copy);
           count.incrementAndGet();
         });
     printSummary("would copy", count.get(), state.copied(), destination);
@@ -267,6 +296,12 @@ public final class ReplayCommand implements Callable<Integer> {
                         copiedEarlier == 0
                             ? ""
                             : ", after " + copiedEarlier + " in earlier runs")));
+    if (count > 0) {
+      destination.reportUnusedGlobs();
+      if (destination.partitionsByKey()) {
+        destination.placement().summary().map(DisplayText::printable).ifPresent(output()::line);
+      }
+    }
   }
 
   private boolean selectsRecords(ArgSpec argument) {

@@ -17,6 +17,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  * progress that the destination has acknowledged. Thread-safe.
  */
 final class ReplayState {
-  private static final int VERSION = 1;
+  /**
+   * Version 1 has no partitioner, merge flag or leader epochs. A release that writes it rejects
+   * version 2, instead of resuming with murmur2.
+   */
+  private static final int VERSION = 2;
+
   private static final long MAX_FILE_BYTES = 64 << 20;
   private static final long SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -66,9 +73,15 @@ final class ReplayState {
 
   /**
    * An offset range in the resume file. {@code next} is the next offset to copy, and {@code end} is
-   * exclusive.
+   * exclusive. {@code lastLeaderEpoch} identifies the history of the log before {@code next}.
    */
-  private record Range(String topic, String topicId, int partition, long next, long end) {}
+  private record Range(
+      String topic,
+      String topicId,
+      int partition,
+      long next,
+      long end,
+      @Nullable Integer lastLeaderEpoch) {}
 
   /** The JSON contents of the resume file. */
   private record Document(
@@ -78,6 +91,8 @@ final class ReplayState {
       long toMs,
       long copied,
       boolean bounded,
+      boolean merged,
+      @Nullable KeyPartitioner partitioner,
       @Nullable List<Range> remaining) {}
 
   final long fromMs;
@@ -89,6 +104,8 @@ final class ReplayState {
 
   private long copied;
   private boolean bounded;
+  private boolean merged;
+  private KeyPartitioner partitioner = KeyPartitioner.murmur2;
   private @Nullable Path file;
   private long lastSaveNanos;
 
@@ -106,20 +123,13 @@ final class ReplayState {
     if (saved == null
         || savedIdentity == null
         || saved.remaining() == null
-        || saved.version() != VERSION) {
+        || saved.version() < 1) {
       throw invalid(file, "is not a resume file; specify a new file to start a replay");
     }
-    if (!identity.options().equals(savedIdentity.options())) {
-      throw invalid(
-          file,
-          "belongs to a replay with other options or another input file; repeat the original command, or specify a new resume file");
+    if (saved.version() > VERSION || (saved.version() > 1 && saved.partitioner() == null)) {
+      throw invalid(file, "was edited, or written by a newer release; resume with that release");
     }
-    if (!identity.hasSameDestination(savedIdentity)) {
-      throw invalid(
-          file,
-          "was written before %s was recreated or repartitioned, or for another cluster; specify a new resume file to replay from the start"
-              .formatted(identity.topic()));
-    }
+    requireSameReplay(file, identity, savedIdentity);
     ReplayState state =
         new ReplayState(
             identity,
@@ -135,7 +145,23 @@ final class ReplayState {
     }
     state.copied = saved.copied();
     state.bounded = saved.bounded();
+    state.merged = saved.merged();
+    state.partitioner = Objects.requireNonNullElse(saved.partitioner(), KeyPartitioner.murmur2);
     return state;
+  }
+
+  private static void requireSameReplay(Path file, Identity identity, Identity savedIdentity) {
+    if (!identity.options().equals(savedIdentity.options())) {
+      throw invalid(
+          file,
+          "belongs to a replay with other options or another input file; repeat the original command, or specify a new resume file");
+    }
+    if (!identity.hasSameDestination(savedIdentity)) {
+      throw invalid(
+          file,
+          "was written before %s was recreated or repartitioned, or for another cluster; specify a new resume file to replay from the start"
+              .formatted(identity.topic()));
+    }
   }
 
   private synchronized boolean lacksTopicIds() {
@@ -168,13 +194,15 @@ final class ReplayState {
       throw invalid(
           file, "has an invalid range; specify a new resume file to replay from the start");
     }
-    return ExportRange.newBuilder()
-        .setTopic(range.topic())
-        .setTopicId(range.topicId())
-        .setPartition(range.partition())
-        .setStartOffset(range.next())
-        .setEndOffset(range.end())
-        .build();
+    ExportRange.Builder parsed =
+        ExportRange.newBuilder()
+            .setTopic(range.topic())
+            .setTopicId(range.topicId())
+            .setPartition(range.partition())
+            .setStartOffset(range.next())
+            .setEndOffset(range.end());
+    Optional.ofNullable(range.lastLeaderEpoch()).ifPresent(parsed::setLastLeaderEpoch);
+    return parsed.build();
   }
 
   private static BadInputException invalid(Path file, String problem) {
@@ -193,6 +221,29 @@ final class ReplayState {
     return bounded;
   }
 
+  /** Marks the replay as one that merges its partitions by timestamp. */
+  synchronized void markMerged() {
+    merged = true;
+  }
+
+  synchronized boolean isMerged() {
+    return merged;
+  }
+
+  /** Sets the rule for keys. It has no effect on a replay that keeps partition numbers. */
+  synchronized void usePartitioner(KeyPartitioner rule) {
+    partitioner = rule;
+  }
+
+  synchronized KeyPartitioner partitioner() {
+    return partitioner;
+  }
+
+  /** Returns a new state of the same replay, in which the given ranges remain. */
+  ReplayState withRanges(List<ExportRange> ranges) {
+    return new ReplayState(identity, fromMs, toMs, ranges);
+  }
+
   synchronized List<ExportRange> remaining() {
     return List.copyOf(remaining.values());
   }
@@ -208,7 +259,7 @@ final class ReplayState {
    * Records acknowledged progress by advancing the start of each remaining range.
    *
    * @param nextOffsets the next offset to copy in each range; if several ranges belong to one
-   *     partition, the highest offset applies
+   *     partition, the highest offset applies, with the leader epoch of its range
    * @param records the number of newly acknowledged records
    */
   synchronized void acknowledge(Map<ExportRange, Long> nextOffsets, int records)
@@ -218,15 +269,22 @@ final class ReplayState {
             remaining.computeIfPresent(
                 ExportPlan.partitionKey(readRange),
                 (partition, range) ->
-                    next >= range.getEndOffset()
-                        ? null
-                        : range.toBuilder()
-                            .setStartOffset(Math.max(next, range.getStartOffset()))
-                            .build()));
+                    next >= range.getEndOffset() ? null : advance(range, readRange, next)));
     copied += records;
     if (file != null && System.nanoTime() - lastSaveNanos >= SAVE_INTERVAL_NANOS) {
       saveTo(file);
     }
+  }
+
+  private static ExportRange advance(ExportRange range, ExportRange readRange, long next) {
+    if (next <= range.getStartOffset()) {
+      return range;
+    }
+    ExportRange.Builder advanced = range.toBuilder().setStartOffset(next).clearLastLeaderEpoch();
+    if (readRange.hasLastLeaderEpoch()) {
+      advanced.setLastLeaderEpoch(readRange.getLastLeaderEpoch());
+    }
+    return advanced.build();
   }
 
   /**
@@ -243,13 +301,16 @@ final class ReplayState {
                         range.getTopicId(),
                         range.getPartition(),
                         range.getStartOffset(),
-                        range.getEndOffset()))
+                        range.getEndOffset(),
+                        range.hasLastLeaderEpoch() ? range.getLastLeaderEpoch() : null))
             .toList();
     Path temporary = Path.of(target + ".tmp");
     try {
       Files.writeString(
           temporary,
-          JSON.toJson(new Document(VERSION, identity, fromMs, toMs, copied, bounded, ranges)));
+          JSON.toJson(
+              new Document(
+                  VERSION, identity, fromMs, toMs, copied, bounded, merged, partitioner, ranges)));
       fsync(temporary);
       Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
       fsync(target.toAbsolutePath().resolveSibling("."));

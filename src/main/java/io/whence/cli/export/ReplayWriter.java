@@ -54,7 +54,7 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   private ReplayWriter(
       Destination destination, ReplayState state, @Nullable Double recordsPerSecond) {
     this.destination = destination;
-    this.queue = new AppendQueue(state);
+    this.queue = new AppendQueue(state, destination.sizes.requestLimit);
     this.rateLimiter = recordsPerSecond == null ? null : RateLimiter.create(recordsPerSecond);
   }
 
@@ -71,10 +71,10 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
   public void add(ReplayRecord copy, ExportRange range, long offset) throws IOException {
     int partition = destination.partition(copy);
     RecordData record = destination.prepare(copy);
-    int size = Destination.maxRecordBytes(record);
+    int size = RecordSizes.maxRecordBytes(record);
     Batch batch = currentGroup.batches.get(partition);
-    if (!AppendQueue.fitsRequest(currentGroup.records + 1, currentGroup.bytes + size)
-        || (batch != null && batch.bytes + size > destination.maxBatchBytes())) {
+    if (!destination.sizes.requestLimit.allows(currentGroup.records + 1, currentGroup.bytes + size)
+        || (batch != null && batch.bytes + size > destination.sizes.maxBatchBytes())) {
       enqueue();
       batch = null;
     }

@@ -9,7 +9,9 @@ import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.ReadRecord;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,14 +54,8 @@ record TopicInput(
       throw new IOException(Selection.describeBlockedPartitions(blockedPartitions));
     }
     List<ExportRange> partitionRanges = plan.mergedRanges();
-    if (destination.requiresEqualPartitionCounts()) {
-      for (String topic : partitionRanges.stream().map(ExportRange::getTopic).distinct().toList()) {
-        destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic));
-      }
-    }
-    for (ExportRange partitionRange : partitionRanges) {
-      destination.requirePartition(partitionRange.getPartition(), partitionRange.getTopic());
-    }
+    List<String> topics = partitionRanges.stream().map(ExportRange::getTopic).distinct().toList();
+    requirePartitions(topics, partitionRanges, destination);
     if (!plan.eventTimeFields.isEmpty()) {
       output.warn(
           "selecting"
@@ -71,11 +67,53 @@ record TopicInput(
         plan,
         Stream.concat(plan.unsearchedBefore.stream(), plan.unsearchedAfter.stream()).toList());
     ReplayState state = new ReplayState(identity, plan.fromMs, plan.toMs, partitionRanges);
+    if (destination.mixesPartitions(topics.size(), partitionRanges.size())) {
+      state = state.withRanges(trimToLimit(request(plan.fromMs, plan.toMs), partitionRanges));
+      state.markMerged();
+    }
     if (!plan.skippedRanges.isEmpty()) {
       // Some offsets will not be searched, so the replay may miss out-of-order records.
       state.markBounded();
     }
     return state;
+  }
+
+  private void requirePartitions(
+      List<String> topics, List<ExportRange> ranges, Destination destination) {
+    if (destination.requiresEqualPartitionCounts()) {
+      topics.forEach(
+          topic -> destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic)));
+    }
+    ranges.forEach(range -> destination.requirePartition(range.getPartition(), range.getTopic()));
+  }
+
+  /**
+   * Ends the ranges after the records that --limit selects. Otherwise a resumed merge could select
+   * other records, and write a key's old value after the new one that the first run wrote.
+   */
+  private List<ExportRange> trimToLimit(ExportRecordsRequest request, List<ExportRange> ranges)
+      throws IOException, InterruptedException {
+    if (selection.limit() == Long.MAX_VALUE) {
+      return ranges;
+    }
+    Map<ExportRange, Long> ends = new HashMap<>();
+    RecordSink sink =
+        (range, record) ->
+            ends.put(ExportPlan.partitionKey(range), record.getInfo().getOffset() + 1);
+    ExportReader reader =
+        new ExportReader(client, sink, () -> {}, new ExportProgress(output), selection.limit());
+    reader.read(request, ranges);
+    if (!reader.reachedLimit()) {
+      return ranges;
+    }
+    return ranges.stream()
+        .map(
+            range ->
+                range.toBuilder()
+                    .setEndOffset(ends.getOrDefault(ExportPlan.partitionKey(range), 0L))
+                    .build())
+        .filter(range -> range.getStartOffset() < range.getEndOffset())
+        .toList();
   }
 
   /**
@@ -91,6 +129,19 @@ record TopicInput(
 
   @Override
   public void read(ReplayState state, Sink sink) throws IOException, InterruptedException {
+    if (!state.isMerged()) {
+      readUnmerged(state, sink);
+      return;
+    }
+    try (TimestampMerge merge =
+        new TimestampMerge(
+            state.remaining(), sink, TimestampMerge.DEFAULT_MEMORY_BYTES, output::warn)) {
+      readUnmerged(state, merge);
+      merge.finish();
+    }
+  }
+
+  private void readUnmerged(ReplayState state, Sink sink) throws IOException, InterruptedException {
     RecordSink copyingSink =
         new RecordSink() {
           @Override

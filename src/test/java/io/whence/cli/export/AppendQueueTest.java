@@ -15,7 +15,7 @@ class AppendQueueTest {
 
   private final ReplayState state =
       new ReplayState(new ReplayState.Identity("", "t", "", 2, ""), 0, 1, List.of(RANGE));
-  private final AppendQueue queue = new AppendQueue(state);
+  private final AppendQueue queue = new AppendQueue(state, AppendQueue.RequestLimit.DEFAULT);
 
   @Test
   void take_partitionHasBatchInFlight_skipsPartitionUntilBatchIsAcknowledged() throws Exception {

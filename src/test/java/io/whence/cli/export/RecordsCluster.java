@@ -19,6 +19,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
@@ -32,8 +40,21 @@ final class RecordsCluster implements AutoCloseable {
   final Admin admin;
 
   RecordsCluster() {
-    broker = KafkaBroker.start(Map.of("log.retention.ms", "-1"));
+    this(Map.of("log.retention.ms", "-1"));
+  }
+
+  private RecordsCluster(Map<String, String> settings) {
+    broker = KafkaBroker.start(settings);
     admin = broker.admin();
+  }
+
+  /** Starts a broker that allows everything except what {@link #deny} forbids. */
+  static RecordsCluster withAcls() {
+    return new RecordsCluster(
+        Map.of(
+            "log.retention.ms", "-1",
+            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found", "true"));
   }
 
   /**
@@ -58,6 +79,27 @@ final class RecordsCluster implements AutoCloseable {
 
   void create(String topic, int partitions, Map<String, String> config) {
     KafkaTopics.create(admin, new NewTopic(topic, partitions, (short) 1).configs(config));
+  }
+
+  /** Forbids one operation on a topic for all clients. */
+  void deny(String topic, AclOperation operation) throws Exception {
+    ResourcePattern resource = new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL);
+    AclBinding allow =
+        new AclBinding(
+            resource,
+            new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW));
+    AclBinding deny =
+        new AclBinding(
+            resource, new AccessControlEntry("User:*", "*", operation, AclPermissionType.DENY));
+    admin.createAcls(List.of(allow, deny)).all().get();
+    await()
+        .until(
+            () ->
+                admin
+                    .describeAcls(AclBindingFilter.ANY)
+                    .values()
+                    .get()
+                    .containsAll(List.of(allow, deny)));
   }
 
   /** Replaces a topic with an empty one of one partition. */

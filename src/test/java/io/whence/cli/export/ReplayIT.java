@@ -1,11 +1,10 @@
 package io.whence.cli.export;
 
+import static io.whence.cli.export.ReplayProcess.copied;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonParser;
-import io.whence.cli.Whence;
 import io.whence.server.ServerProcess;
 import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
@@ -26,6 +25,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -53,7 +53,7 @@ class ReplayIT {
   @BeforeAll
   static void start() {
     Random random = Seeds.random(ReplayIT.class);
-    cluster = new RecordsCluster();
+    cluster = RecordsCluster.withAcls();
     cluster.create("orders", PARTITIONS, Map.of());
     try (var producer = cluster.producer(Map.of("transactional.id", "t"))) {
       producer.initTransactions();
@@ -164,7 +164,7 @@ class ReplayIT {
   }
 
   @Test
-  void recordAboveMaxMessageBytes_failsTheReplayAndReportsPartialWrites() throws IOException {
+  void recordAboveMaxMessageBytes_failsTheReplayAndReportsPartialWrites() throws Exception {
     cluster.create("limited", 2, Map.of("max.message.bytes", "1000"));
     Path file = directory.resolve("sizes.jsonl");
     String replay = "replay --apply --to-topic limited --from-file " + file;
@@ -176,11 +176,12 @@ class ReplayIT {
     Files.writeString(file, line.formatted(1, "x".repeat(909)));
     run(replay).lines();
 
-    // The size of a compressed record is checked only by the broker.
     byte[] noise = new byte[5000];
     new Random(1).nextBytes(noise);
     String large = line.formatted(1, Base64.getEncoder().encodeToString(noise));
     Files.writeString(file, line.formatted(0, "x") + large);
+    // If the settings cannot be read, only the broker checks the size.
+    cluster.deny("limited", AclOperation.DESCRIBE_CONFIGS);
     run(replay + " --compression gzip").assertFailed(1, "also wrote 1 record");
   }
 
@@ -277,7 +278,8 @@ class ReplayIT {
   void appendRejectedInOnePartition_leavesNoGapInAnyPartition() throws IOException {
     Random random = Seeds.random(this);
     cluster.create("uneven", PARTITIONS, Map.of("max.message.bytes", "2000"));
-    List<String> lines = new ArrayList<>();
+    cluster.create("runs", 1, Map.of());
+    List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
     List<List<String>> expected =
         Stream.<List<String>>generate(ArrayList::new).limit(PARTITIONS).toList();
     int rejected = 100 + random.nextInt(100);
@@ -288,15 +290,13 @@ class ReplayIT {
       byte[] noise = new byte[i == rejected ? 5000 : 200];
       random.nextBytes(noise);
       String value = Base64.getEncoder().encodeToString(noise);
-      lines.add("{\"partition\":%s,\"value\":\"%s\"}".formatted(partition, value));
+      records.add(new ProducerRecord<>("runs", keyOfPartition(partition), value.getBytes(UTF_8)));
       expected.get(partition).add(value);
     }
-    Path file = Files.write(directory.resolve("uneven.jsonl"), lines);
+    cluster.send(records);
     Path state = directory.resolve("uneven.json");
 
-    run("replay --apply --to-topic uneven --compression gzip --from-file "
-            + file
-            + " --resume "
+    run("replay runs --apply --to-topic uneven --compression gzip --partition-by key --resume "
             + state)
         .assertFailed(1, "max.message.bytes");
 
@@ -315,7 +315,15 @@ class ReplayIT {
             copies.stream()
                 .map(copy -> new String(copy.headers().lastHeader("whence.origin").value(), UTF_8)))
         .containsAll(
-            LongStream.rangeClosed(1, copied(state)).mapToObj(line -> "line " + line).toList());
+            LongStream.range(0, copied(state)).mapToObj(offset -> "runs:0:" + offset).toList());
+  }
+
+  private static byte[] keyOfPartition(int partition) {
+    return IntStream.range(0, 100)
+        .mapToObj(i -> new byte[] {(byte) i})
+        .filter(key -> Utils.toPositive(Utils.murmur2(key)) % PARTITIONS == partition)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
@@ -324,20 +332,7 @@ class ReplayIT {
     Path state = directory.resolve("killed.json");
     String replay = "replay orders --to-topic killed --apply --resume " + state;
     for (int kills = 0; kills < 3; kills++) {
-      long saved = copied(state);
-      Process process = launch(replay + " --rate 100 --bootstrap-server " + cluster.address());
-      try {
-        await()
-            .atMost(Duration.ofMinutes(2))
-            .until(() -> copied(state) > saved || !process.isAlive());
-        long acknowledged = cluster.read("killed").size();
-        await()
-            .atMost(Duration.ofMinutes(1))
-            .until(() -> cluster.read("killed").size() > acknowledged || !process.isAlive());
-        assertThat(process.isAlive()).as(Files.readString(directory.resolve("child.log"))).isTrue();
-      } finally {
-        process.destroyForcibly().waitFor();
-      }
+      ReplayProcess.killAfterProgress(replay, state, cluster, "killed");
     }
 
     run(replay).lines();
@@ -374,27 +369,6 @@ class ReplayIT {
       await()
           .untilAsserted(() -> assertThat(server.log()).containsPattern("replay.*embedded.*local"));
     }
-  }
-
-  private static Process launch(String arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Whence.class.getName()));
-    command.addAll(List.of(arguments.split(" ", -1)));
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(directory.resolve("child.log").toFile())
-        .start();
-  }
-
-  private static long copied(Path state) throws IOException {
-    return Files.exists(state)
-        ? JsonParser.parseString(Files.readString(state))
-            .getAsJsonObject()
-            .get("copied")
-            .getAsLong()
-        : 0;
   }
 
   /** Describes the expected copy of each record, including its origin header. */
