@@ -10,11 +10,11 @@ import io.whence.model.TimeWindow;
 import io.whence.record.RecordBatch;
 
 /**
- * A cursor over the blocks of a log snapshot, which can skip blocks by timestamp. A <i>block</i> is
- * an indexed run of record batches of about 4 KiB. A record is <i>visible</i> if it is within the
- * cursor's offset bounds and readable at its isolation level. Each move or seek method returns
- * whether the cursor is now on a block. After such a method returns {@code false}, reposition the
- * cursor with {@link #moveToStart}, {@link #moveToOffset} or {@link #moveToEnd}. Not thread-safe.
+ * A cursor over the {@linkplain BlockIndex blocks} of a log snapshot, which can skip blocks by
+ * timestamp. A record is <i>visible</i> if it is within the cursor's offset bounds and readable at
+ * its isolation level. Each move or seek method returns whether the cursor is now on a block. After
+ * such a method returns {@code false}, reposition the cursor with {@link #moveToStart}, {@link
+ * #moveToOffset} or {@link #moveToEnd}. Not thread-safe.
  */
 public final class BlockCursor {
   private final LogSnapshot log;

@@ -13,9 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Reads the records of one block (an indexed run of record batches) into reused buffers. Each batch
- * is validated first, because the segment file may have been corrupted after its index was built.
- * Each thread has its own instance.
+ * Reads the records of one {@linkplain BlockIndex block} into reused buffers. Each batch is
+ * validated first, because the segment file may have been corrupted after its index was built. Each
+ * thread has its own instance.
  */
 final class BlockReader {
 

@@ -10,10 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds the timelines (in-memory timestamp indexes, one per segment) that serve read_committed
- * lookups in an immutable log. A segment is rescanned if it may contain aborted records or records
- * at or above the last stable offset. The other segments reuse their read_uncommitted timeline.
- * Stateless.
+ * Builds the {@linkplain SegmentTimeline timelines} that serve read_committed lookups in an
+ * immutable log. A segment is rescanned if it may contain aborted records or records at or above
+ * the last stable offset. The other segments reuse their read_uncommitted timeline. Stateless.
  */
 final class CommittedTimelines {
   private CommittedTimelines() {}

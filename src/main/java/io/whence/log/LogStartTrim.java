@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes the records below the log start offset from the first segment's <i>timeline</i>, its
- * in-memory timestamp index. A timeline may omit a record when an earlier record has a larger
+ * Removes the records below the log start offset from the first segment's {@linkplain
+ * SegmentTimeline timeline}. A timeline may omit a record when an earlier record has a larger
  * timestamp, because a lookup would find the earlier record first. After the earlier record is
  * deleted, an omitted record can become a lookup result. Trimming therefore rereads the affected
  * records from the log. Stateless.

@@ -9,7 +9,7 @@ import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.SegmentTimelineBuilder;
 
 /**
- * Builds a timeline (an in-memory timestamp index) from the records of an offset range that are
+ * Builds a {@linkplain SegmentTimeline timeline} from the records of an offset range that are
  * visible at an isolation level. Not thread-safe.
  */
 public final class TimelineScan implements RecordVisitor {

@@ -9,10 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a log snapshot by timestamp, without locks, I/O or allocation. Each segment has a
- * <i>timeline</i>, which is its exact timestamp-to-offset index. This class uses only the timelines
- * that are already in memory. Like {@link BlockCursor}, it skips corrupt ranges. The search methods
- * store the record that they find in a {@link TimelineHit} supplied by the caller. Immutable.
+ * Searches a log snapshot by timestamp, without locks, I/O or allocation. This class uses only the
+ * {@linkplain SegmentTimeline timelines} that are already in memory. Like {@link BlockCursor}, it
+ * skips corrupt ranges. The search methods store the record that they find in a {@link TimelineHit}
+ * supplied by the caller. Immutable.
  */
 public final class TimelineSearch {
   /** The outcome of a search. */

@@ -9,8 +9,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exact in-memory time index of a segment's data records. Its results equal those of a full
- * scan, and a search takes no lock, reads no file and allocates nothing.
+ * A <i>timeline</i>: the exact in-memory index from timestamps to the offsets of a segment's data
+ * records. Its results equal those of a full scan, and a search takes no lock, reads no file and
+ * allocates nothing.
  *
  * <p>The timeline of an active segment consists of several {@link Part parts} and a tail. A part is
  * the bit-packed index of a range of consecutive records, and the tail holds the newest records in

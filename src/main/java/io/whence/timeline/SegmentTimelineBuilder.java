@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Builds a segment's timeline (its in-memory time index) incrementally. New records are collected
+ * Builds a segment's {@linkplain SegmentTimeline timeline} incrementally. New records are collected
  * in plain arrays, called the tail. A full tail is packed into a compact, immutable {@link Part}.
  * Each part has a level, which is 0 for a newly packed part. The builder merges several parts of
  * one level into a larger part of the next level, so that the number of parts stays small and each

@@ -5,11 +5,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches many segment timelines (in-memory time indexes) for the same timestamp. A single search
- * is a chain of dependent memory reads, each of which may miss the CPU cache. Each loop in this
- * class performs one step of that chain for all timelines, so that the processor can overlap the
- * cache misses. Each timeline occupies a numbered slot, and sets of slots are represented as bit
- * masks. Not thread-safe.
+ * Searches many segment {@linkplain SegmentTimeline timelines} for the same timestamp. A single
+ * search is a chain of dependent memory reads, each of which may miss the CPU cache. Each loop in
+ * this class performs one step of that chain for all timelines, so that the processor can overlap
+ * the cache misses. Each timeline occupies a numbered slot, and sets of slots are represented as
+ * bit masks. Not thread-safe.
  *
  * <p>A timeline consists of {@link Part parts}, each of which covers a range of records. A part is
  * searched either through a <em>staircase</em>, which is a sorted table of its running timestamp

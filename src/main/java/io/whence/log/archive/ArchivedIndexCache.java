@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /**
  * An on-disk cache of the indexes that Whence builds for a broker's segment files. It avoids
- * rebuilding them after a restart. Each segment has a sparse <i>block index</i> of file positions,
- * and a <i>timeline</i>, which is its exact timestamp index. The cache never causes a failure: an
+ * rebuilding them after a restart. Each segment has a {@linkplain io.whence.log.index.BlockIndex
+ * block index} and a {@linkplain SegmentTimeline timeline}. The cache never causes a failure: an
  * unreadable file is treated as missing, and a failed write only produces a warning. Not
  * thread-safe.
  */

@@ -39,8 +39,7 @@ import java.util.zip.CRC32C;
  * <p>Invariant: a complete backfill ends exactly at the replica's first offset, because recovery
  * treats a gap between segments as a lost file. Only one thread may write at a time.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. The replica's <i>state
- * file</i> stores its {@link FollowedState}.
+ * <p>The replica's <i>state file</i> stores its {@link FollowedState}.
  */
 public final class BackfillLog {
   private static final String DIRECTORY = "backfill";

@@ -20,9 +20,8 @@ import java.util.Optional;
  * TimelineFile} named {@code <base offset>.committed}. Invariant: the file is used only while the
  * segment and its aborted transactions are unchanged. Stateless.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A segment's <i>committed
- * view</i> has a timeline that excludes the records of aborted transactions, and its <i>uncommitted
- * view</i> includes them.
+ * <p>A segment's <i>committed view</i> has a {@linkplain SegmentTimeline timeline} that excludes
+ * the records of aborted transactions, and its <i>uncommitted view</i> includes them.
  */
 final class CommittedFile {
 

@@ -22,11 +22,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the READ_COMMITTED timelines of a replica that contains transactions. A <i>timeline</i>
- * is a segment's exact timestamp-to-offset index. A READ_COMMITTED timeline omits aborted records,
- * and covers only <i>stable</i> records, which are those below the last stable offset. A segment's
- * <i>committed view</i> has the READ_COMMITTED timeline, and its <i>uncommitted view</i> has the
- * unfiltered one.
+ * Maintains the READ_COMMITTED {@linkplain SegmentTimeline timelines} of a replica that contains
+ * transactions. A READ_COMMITTED timeline omits aborted records, and covers only <i>stable</i>
+ * records, which are those below the last stable offset. A segment's <i>committed view</i> has the
+ * READ_COMMITTED timeline, and its <i>uncommitted view</i> has the unfiltered one.
  *
  * <p>The timelines are extended as the last stable offset advances, so only newly stable records
  * are read. A fully stable segment without aborted records uses its ordinary, unfiltered timeline.

@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * Collects the offsets and timestamps of one batch's data records, so that they can be added to the
- * segment's <i>timeline</i> (its exact timestamp-to-offset index). Not thread-safe.
+ * segment's {@linkplain io.whence.timeline.SegmentTimeline timeline}. Not thread-safe.
  */
 final class BatchRecords {
   private static final int INITIAL_CAPACITY = 16;

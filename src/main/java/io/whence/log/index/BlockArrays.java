@@ -5,9 +5,6 @@ package io.whence.log.index;
  * when the next one begins. Once a published {@link BlockIndex} includes a closed block, that
  * block's entries never change. When the arrays are full, they are replaced by larger copies. Not
  * thread-safe.
- *
- * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
- * read as a unit.
  */
 final class BlockArrays {
   /**

@@ -3,9 +3,10 @@ package io.whence.log.index;
 import io.whence.model.TimeWindow;
 
 /**
- * An index of the blocks of a segment. A block is a run of whole batches that starts where Kafka
- * would add an index entry. The index stores the exact timestamp range of each block's data
- * records, so a search reads only the blocks that can contain the result. Immutable.
+ * An index of the blocks of a segment. A <i>block</i> is a run of whole batches, about 4 KiB by
+ * default, that is read as a unit and starts where Kafka would add an index entry. The index stores
+ * the exact timestamp range of each block's data records, so a search reads only the blocks that
+ * can contain the result. Immutable.
  *
  * <p>Successive versions of the index share their columns, which are parallel arrays with one entry
  * per block ({@link BlockArrays}). The last block is still open for appends, so each version stores

@@ -6,12 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process-wide LRU cache of block indexes. The cache never exceeds its size limit, so an index
- * that is larger than the limit is read from its file on every use. Thread-safe; no file is read
- * while the cache's lock is held.
- *
- * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
- * read as a unit.
+ * A process-wide LRU cache of {@linkplain BlockIndex block indexes}. The cache never exceeds its
+ * size limit, so an index that is larger than the limit is read from its file on every use.
+ * Thread-safe; no file is read while the cache's lock is held.
  */
 public final class BlockIndexCache {
   private final Object lock = new Object();

@@ -16,9 +16,6 @@ import java.util.Optional;
  * so it is rebuilt if it is missing, stale or corrupt, or has a different format version.
  * Thread-safe.
  *
- * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
- * read as a unit.
- *
  * <pre>
  * int32  magic "WHBI"
  * int32  version 1

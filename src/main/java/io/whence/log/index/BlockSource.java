@@ -1,10 +1,8 @@
 package io.whence.log.index;
 
 /**
- * Provides a segment's immutable block index, from memory or a file. Thread-safe.
- *
- * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
- * read as a unit.
+ * Provides a segment's immutable {@linkplain BlockIndex block index}, from memory or a file.
+ * Thread-safe.
  */
 public sealed interface BlockSource permits BlockIndex, StoredBlocks {
   /**

@@ -3,12 +3,9 @@ package io.whence.log.index;
 import java.nio.ByteBuffer;
 
 /**
- * A short description of a segment's block index, which allows the index to be checked without
- * loading it. The fields that describe the last block are undefined if the index has no blocks.
- * Immutable.
- *
- * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
- * read as a unit.
+ * A short description of a segment's {@linkplain BlockIndex block index}, which allows the index to
+ * be checked without loading it. The fields that describe the last block are undefined if the index
+ * has no blocks. Immutable.
  *
  * @param crc the checksum of the block index file
  * @param count the number of blocks

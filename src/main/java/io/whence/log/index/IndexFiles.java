@@ -20,10 +20,9 @@ import java.util.OptionalLong;
  * rebuild fails if the log no longer has the offsets, size and timestamp statistics that were
  * recorded for the segment. Thread-safe.
  *
- * <p>There are two files. The <i>block index</i> locates runs of batches in the .log file. The
- * <i>timeline</i> is the segment's exact timestamp-to-offset index. A <i>complete</i> timeline
- * lists every record. A smaller, <i>lookup-only</i> timeline may omit records that can never be the
- * result of a timestamp lookup.
+ * <p>The two files hold the {@linkplain BlockIndex block index} and the {@linkplain SegmentTimeline
+ * timeline}. A <i>complete</i> timeline lists every record. A smaller, <i>lookup-only</i> timeline
+ * may omit records that can never be the result of a timestamp lookup.
  */
 public final class IndexFiles {
   /**

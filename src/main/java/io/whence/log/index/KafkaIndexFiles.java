@@ -22,11 +22,10 @@ import java.util.List;
  *                   with that timestamp. Timestamps strictly increase.
  * </pre>
  *
- * A <i>block</i> is a run of consecutive batches of about {@code index.interval.bytes}. The offset
- * index has an entry for each block except the first. The time index also skips the first block,
- * and has an entry for a block only if the largest timestamp has increased since the previous
- * entry. Its final entry holds the largest timestamp of the segment. The timestamps are the
- * maxTimestamp values of the batch headers.
+ * The offset index has an entry for each {@linkplain BlockIndex block} except the first. The time
+ * index also skips the first block, and has an entry for a block only if the largest timestamp has
+ * increased since the previous entry. Its final entry holds the largest timestamp of the segment.
+ * The timestamps are the maxTimestamp values of the batch headers.
  */
 public final class KafkaIndexFiles {
   public static final int OFFSET_ENTRY_BYTES = 2 * Integer.BYTES;

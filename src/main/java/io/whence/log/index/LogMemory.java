@@ -1,11 +1,9 @@
 package io.whence.log.index;
 
 /**
- * The memory that all logs share for their indexes: a cache of block indexes and a memory limit for
- * timelines. Immutable.
- *
- * <p>A <i>block index</i> locates runs of batches in a segment's .log file. A <i>timeline</i> is a
- * segment's exact timestamp-to-offset index.
+ * The memory that all logs share for their indexes: a cache of {@linkplain BlockIndex block
+ * indexes} and a memory limit for {@linkplain io.whence.timeline.SegmentTimeline timelines}.
+ * Immutable.
  */
 public record LogMemory(BlockIndexCache blocks, TimelineBudget timelines) {
   /** The default size of the block index cache. */

@@ -5,10 +5,9 @@ import io.whence.model.WhenceException;
 import java.nio.file.Path;
 
 /**
- * A listener that is notified when timelines are loaded into memory (preloaded) or evicted, and
- * when index files are rebuilt. Implementations are thread-safe.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * A listener that is notified when {@linkplain io.whence.timeline.SegmentTimeline timelines} are
+ * loaded into memory (preloaded) or evicted, and when index files are rebuilt. Implementations are
+ * thread-safe.
  */
 public interface PreloadEvents {
   PreloadEvents NOOP = new PreloadEvents() {};

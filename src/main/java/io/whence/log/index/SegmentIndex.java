@@ -6,13 +6,11 @@ import java.util.List;
 /**
  * Summarizes and indexes a segment. Immutable.
  *
- * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
- * read as a unit.
- *
  * @param nextOffset the offset after the segment's last batch, or the base offset if the segment is
  *     empty
  * @param sizeBytes the indexed length of the .log file
- * @param blocks the block index, which for a sealed segment is usually in a file
+ * @param blocks the {@linkplain BlockIndex block index}, which for a sealed segment is usually in a
+ *     file
  * @param timestamps statistics about the timestamps of the segment's records
  * @param transactions each transaction's first data batch and marker, in offset order
  * @param headerMaxMs the largest timestamp in a batch header; negative if there is none

@@ -13,8 +13,6 @@ import java.util.Set;
  * at the first batch after more than {@code index.interval.bytes} have been written since the start
  * of the previous block. The batch that exceeds the interval still belongs to the previous block.
  * Not thread-safe, but an index returned by {@link #build} never changes.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class SegmentIndexBuilder {
   private static final int INITIAL_CAPACITY = 16;

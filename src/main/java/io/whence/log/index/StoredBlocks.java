@@ -3,10 +3,8 @@ package io.whence.log.index;
 import java.io.IOException;
 
 /**
- * The block index of a sealed segment, loaded from its file through the cache. Thread-safe.
- *
- * <p>A <i>block</i> is a run of consecutive batches, about 4 KiB by default, that is indexed and
- * read as a unit.
+ * The {@linkplain BlockIndex block index} of a sealed segment, loaded from its file through the
+ * cache. Thread-safe.
  */
 public final class StoredBlocks implements BlockSource {
   /** Held while the index is loaded, so that concurrent readers load it only once. */

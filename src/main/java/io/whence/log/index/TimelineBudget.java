@@ -4,9 +4,8 @@ import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
 
 /**
- * Limits the memory used by the timelines of all logs. Implementations are thread-safe.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * Limits the memory used by the {@linkplain SegmentTimeline timelines} of all logs. Implementations
+ * are thread-safe.
  */
 public interface TimelineBudget {
   /** A budget without a limit, which reports no events. */

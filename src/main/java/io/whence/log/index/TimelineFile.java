@@ -16,13 +16,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * Stores a segment's summary and timeline in {@code <base offset>.timeline}. The summary and the
- * timeline have separate checksums, so that startup can read the summary alone. The file is derived
- * from the log, so it is rebuilt if it is missing, stale or corrupt, or has an unknown format
- * version. Thread-safe.
+ * Stores a segment's summary and {@linkplain SegmentTimeline timeline} in {@code <base
+ * offset>.timeline}. The summary and the timeline have separate checksums, so that startup can read
+ * the summary alone. The file is derived from the log, so it is rebuilt if it is missing, stale or
+ * corrupt, or has an unknown format version. Thread-safe.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. The <i>summary</i> holds the
- * segment's offsets, size and statistics.
+ * <p>The <i>summary</i> holds the segment's offsets, size and statistics.
  *
  * <p>In format version 1, the timeline omits some records if the segment has out-of-order
  * timestamps. {@link #upgrade} writes the complete timeline to a second file, so that an older

@@ -5,10 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a segment's timeline while it is loaded. Eviction does not affect a reader that already has
- * the timeline. Thread-safe.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * Holds a segment's {@linkplain SegmentTimeline timeline} while it is loaded. Eviction does not
+ * affect a reader that already has the timeline. Thread-safe.
  */
 public final class TimelineSlot {
   private volatile @Nullable SegmentTimeline timeline;

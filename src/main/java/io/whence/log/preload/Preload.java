@@ -23,15 +23,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the timelines of the newest segments of all sources in memory, within a memory budget. A
- * periodic background run, called a <i>pass</i>, computes a {@link PreloadPlan} and then evicts and
- * loads timelines accordingly. Appends and lookups never wait for a pass. Invariant: after each
- * pass, the timelines fit into the budget, unless the timelines of the active segments alone exceed
- * it. Thread-safe.
+ * Keeps the {@linkplain SegmentTimeline timelines} of the newest segments of all sources in memory,
+ * within a memory budget. A periodic background run, called a <i>pass</i>, computes a {@link
+ * PreloadPlan} and then evicts and loads timelines accordingly. Appends and lookups never wait for
+ * a pass. Invariant: after each pass, the timelines fit into the budget, unless the timelines of
+ * the active segments alone exceed it. Thread-safe.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>complete</i> timeline
- * describes every record. A <i>lookup-only</i> timeline is smaller, and supports only timestamp
- * lookups.
+ * <p>A <i>complete</i> timeline describes every record. A <i>lookup-only</i> timeline is smaller,
+ * and supports only timestamp lookups.
  */
 public final class Preload implements TimelineBudget {
   /** The maximum number of progress reports during startup. */

@@ -1,9 +1,8 @@
 package io.whence.log.preload;
 
 /**
- * Configures how timelines are preloaded into memory. Immutable.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * Configures how {@linkplain io.whence.timeline.SegmentTimeline timelines} are preloaded into
+ * memory. Immutable.
  *
  * @param memoryBytes the memory limit for all timelines, including those of active segments, which
  *     are always loaded

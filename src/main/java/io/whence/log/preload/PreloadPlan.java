@@ -15,8 +15,8 @@ import java.util.List;
  * ({@link SegmentTimeline#forLookups}) until the next one does not fit. Third, the remaining budget
  * is used to replace lookup-only timelines with complete ones, again newest first. Immutable.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>complete</i> timeline
- * describes every record, whereas a <i>lookup-only</i> timeline supports only timestamp lookups.
+ * <p>A <i>complete</i> timeline describes every record, whereas a <i>lookup-only</i> timeline
+ * supports only timestamp lookups.
  *
  * @param nonEvictableBytes the size of the timelines that cannot be evicted: those of active and
  *     corrupt segments, and the READ_COMMITTED timelines of archives (broker log directories that

@@ -5,10 +5,8 @@ import io.whence.model.TopicPartition;
 import java.util.List;
 
 /**
- * A source of topics, such as a Kafka cluster, whose timelines are loaded into memory in advance.
- * Implementations are thread-safe.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * A source of topics, such as a Kafka cluster, whose {@linkplain io.whence.timeline.SegmentTimeline
+ * timelines} are loaded into memory in advance. Implementations are thread-safe.
  */
 public interface PreloadSource {
   String name();

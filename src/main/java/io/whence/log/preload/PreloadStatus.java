@@ -1,9 +1,8 @@
 package io.whence.log.preload;
 
 /**
- * Statistics about the timelines in memory. Immutable.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
+ * Statistics about the {@linkplain io.whence.timeline.SegmentTimeline timelines} in memory.
+ * Immutable.
  *
  * @param initialLoadFinished whether the initial preload has finished
  * @param loadedCount the number of segments with a timeline in memory, including active ones

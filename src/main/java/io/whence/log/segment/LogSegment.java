@@ -29,9 +29,8 @@ import org.jspecify.annotations.Nullable;
  * A segment of a writable log on this server's disk. Only the last segment of a log is appended to.
  * Only one thread may write at a time; readers use the immutable {@link #view}.
  *
- * <p>Each segment has two Whence indexes: the block index and the timeline. The <i>block index</i>
- * stores the file position and timestamp range of each block (a group of consecutive batches). The
- * <i>timeline</i> is an exact timestamp-to-offset index. An <i>index checkpoint</i> writes both to
+ * <p>Each segment has two Whence indexes: the {@linkplain io.whence.log.index.BlockIndex block
+ * index} and the {@linkplain SegmentTimeline timeline}. An <i>index checkpoint</i> writes both to
  * disk.
  */
 public final class LogSegment {

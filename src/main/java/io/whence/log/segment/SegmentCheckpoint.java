@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Loads the index files of a segment when its log is opened. An index file is used only if it
  * matches the current contents of the .log file. Not thread-safe.
  *
- * <p>Each segment has two Whence indexes: the <i>block index</i>, which stores the file position
- * and timestamp range of each block (a run of consecutive batches), and the <i>timeline</i>, an
- * exact timestamp-to-offset index. A segment is <i>sealed</i> once it has been rolled.
+ * <p>Each segment has two Whence indexes: the {@linkplain io.whence.log.index.BlockIndex block
+ * index} and the {@linkplain SegmentTimeline timeline}. A segment is <i>sealed</i> once it has been
+ * rolled.
  *
  * <p>This class writes to disk in only one case: it replaces an incomplete timeline file that an
  * older release wrote.
