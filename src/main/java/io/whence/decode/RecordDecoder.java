@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.google.common.base.Suppliers;
 import io.whence.record.SourceRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -14,6 +15,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +49,7 @@ public final class RecordDecoder {
 
   private final @Nullable SchemaCache schemas;
   private final ApicurioIds apicurioIds;
-  private final @Nullable ValueSchema valueSchema;
+  private final @Nullable Supplier<ValueSchema> valueSchema;
   private final boolean tagUnions;
 
   public RecordDecoder(RegistrySettings registry) {
@@ -61,7 +63,7 @@ public final class RecordDecoder {
   private RecordDecoder(
       @Nullable SchemaCache schemas,
       ApicurioIds apicurioIds,
-      @Nullable ValueSchema valueSchema,
+      @Nullable Supplier<ValueSchema> valueSchema,
       boolean tagUnions) {
     this.schemas = schemas;
     this.apicurioIds = apicurioIds;
@@ -83,9 +85,12 @@ public final class RecordDecoder {
     return new RecordDecoder(own, apicurioIds, valueSchema, tagUnions);
   }
 
-  /** Returns a decoder that uses a schema for the values that the registry does not decode. */
-  public RecordDecoder withValueSchema(ValueSchema schema) {
-    return new RecordDecoder(schemas, apicurioIds, schema, tagUnions);
+  /**
+   * Returns a decoder that uses a schema for the values that the registry does not decode. The
+   * supplier runs when the first such value is decoded, so this method is safe on an event loop.
+   */
+  public RecordDecoder withValueSchema(Supplier<ValueSchema> schema) {
+    return new RecordDecoder(schemas, apicurioIds, Suppliers.memoize(schema::get), tagUnions);
   }
 
   /** Returns a decoder that does or does not write Avro unions as {@code {"BRANCH": value}}. */
@@ -113,8 +118,8 @@ public final class RecordDecoder {
         || FramedPayload.isAwsGlue(value)) {
       return registered;
     }
-    Decoded supplied =
-        convert(valueSchema.reader, FramedPayload.unframed(value, valueSchema.messageType));
+    ValueSchema schema = valueSchema.get();
+    Decoded supplied = convert(schema.reader, FramedPayload.unframed(value, schema.messageType));
     if (supplied.json() != null
         || !(registered.isPresent() || hasSchemaId(value, headers, false))) {
       return Optional.of(supplied);

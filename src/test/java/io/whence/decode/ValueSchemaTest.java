@@ -120,7 +120,7 @@ class ValueSchemaTest {
       RecordDecoder decoder =
           new RecordDecoder(
                   RegistrySettings.of(Optional.of(registry.url()), Map.of()).orElseThrow())
-              .withValueSchema(schema);
+              .withValueSchema(() -> schema);
 
       assertThat(decode(decoder, "000000006454")).isEqualTo("42");
       assertThat(decode(decoder, "000000006554")).isEqualTo("'AAAAAGVU'");
@@ -167,8 +167,8 @@ class ValueSchemaTest {
   }
 
   private static RecordDecoder decoder(String schema, String type) throws IOException {
-    return RecordDecoder.withoutRegistry()
-        .withValueSchema(ValueSchema.parse(schema.replace('\'', '"'), Map.of(), type));
+    ValueSchema parsed = ValueSchema.parse(schema.replace('\'', '"'), Map.of(), type);
+    return RecordDecoder.withoutRegistry().withValueSchema(() -> parsed);
   }
 
   private static String decode(RecordDecoder decoder, String hex) {

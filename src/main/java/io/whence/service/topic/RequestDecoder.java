@@ -8,6 +8,7 @@ import io.whence.v1.DecodeSettings;
 import io.whence.v1.InlineSchema;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Validates a request's decoding options, and applies them to the source's decoder. */
 final class RequestDecoder {
@@ -29,12 +30,13 @@ final class RequestDecoder {
             ? Optional.of(
                 ofSource
                     .orElseGet(RecordDecoder::withoutRegistry)
-                    .withValueSchema(parse(settings.getValueSchema())))
+                    .withValueSchema(parser(settings.getValueSchema())))
             : ofSource;
     return decoder.map(untagged -> untagged.withTaggedUnions(settings.getTagUnions()));
   }
 
-  private static ValueSchema parse(InlineSchema schema) {
+  /** Defers parsing to a worker thread, because an export starts on an event loop. */
+  private static Supplier<ValueSchema> parser(InlineSchema schema) {
     FieldPath field = SETTINGS.child("value_schema");
     int size = schema.getSerializedSize();
     if (size > ValueSchema.MAX_BYTES || schema.getImportsCount() > ValueSchema.MAX_IMPORTS) {
@@ -44,10 +46,12 @@ final class RequestDecoder {
           "may have at most %s bytes and %s imports; remove unused types"
               .formatted(ValueSchema.MAX_BYTES, ValueSchema.MAX_IMPORTS));
     }
-    try {
-      return ValueSchema.parse(schema.getText(), schema.getImportsMap(), schema.getMessageType());
-    } catch (IOException e) {
-      throw BadRequests.invalid(field, size + " bytes", String.valueOf(e.getMessage()));
-    }
+    return () -> {
+      try {
+        return ValueSchema.parse(schema.getText(), schema.getImportsMap(), schema.getMessageType());
+      } catch (IOException e) {
+        throw BadRequests.invalid(field, size + " bytes", String.valueOf(e.getMessage()));
+      }
+    };
   }
 }

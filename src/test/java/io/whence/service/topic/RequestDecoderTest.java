@@ -8,6 +8,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.v1.DecodeSettings;
 import io.whence.v1.InlineSchema;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,11 @@ class RequestDecoderTest {
   }
 
   private static void assertInvalid(boolean decode, DecodeSettings settings, String message) {
-    assertThatThrownBy(() -> RequestDecoder.of(decode, settings, Optional.empty()))
+    assertThatThrownBy(
+            () ->
+                RequestDecoder.of(decode, settings, Optional.empty())
+                    .orElseThrow()
+                    .decodeValue("t", new byte[1], List.of()))
         .isInstanceOfSatisfying(
             WhenceException.class,
             e -> assertThat(e.reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT))
