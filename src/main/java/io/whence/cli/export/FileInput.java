@@ -3,10 +3,12 @@ package io.whence.cli.export;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Plurals;
 import io.whence.v1.ExportRange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,10 +17,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Reads the input of {@code whence replay} from a file written by {@code whence export}. The
@@ -34,6 +37,8 @@ final class FileInput implements ReplayInput {
   private final String hash;
   private final Client client;
   private final String source;
+  private final SchemaFetcher schemas;
+  private final ReplayEncoder encoder;
   private final OutputOptions output;
 
   /**
@@ -42,8 +47,19 @@ final class FileInput implements ReplayInput {
    * @param client a connection to the destination
    * @param source the name of the Whence source (a Kafka cluster, for example) that contains the
    *     destination topic
+   * @param schemas is closed with this input
+   * @param trustNumbers whether to accept integers that an editing tool may have rounded
    */
-  FileInput(String name, Client client, String source, OutputOptions output) throws IOException {
+  FileInput(
+      String name,
+      Client client,
+      String source,
+      SchemaFetcher schemas,
+      boolean trustNumbers,
+      OutputOptions output)
+      throws IOException {
+    this.schemas = schemas;
+    this.encoder = new ReplayEncoder(schemas::fetch, trustNumbers);
     this.name = name.equals("-") ? "standard input" : name;
     this.client = client;
     this.source = source;
@@ -63,6 +79,16 @@ final class FileInput implements ReplayInput {
               .formatted(this.name, e.getMessage()),
           e);
     }
+  }
+
+  FileInput(String name, Client client, String source, OutputOptions output) throws IOException {
+    this(
+        name,
+        client,
+        source,
+        new SchemaFetcher(new ServerOptions(), new DecodeOptions(), ""),
+        false,
+        output);
   }
 
   private static InputStream open(String name) throws IOException {
@@ -86,26 +112,47 @@ final class FileInput implements ReplayInput {
   public ReplayState plan(ReplayState.Identity identity, Destination destination)
       throws IOException {
     ReplayFile file = parse();
-    Set<String> topics = new TreeSet<>();
+    Set<String> topics = new HashSet<>();
+    Set<Map.Entry<String, Integer>> partitions = new HashSet<>();
     long count = 0;
     for (Optional<ReplayRecord> record = file.next();
         record.isPresent();
         record = file.next(), count++) {
-      if (destination.requiresEqualPartitionCounts()
+      if (topics.add(file.topic())
           && !file.topic().isEmpty()
-          && topics.add(file.topic())) {
+          && destination.requiresEqualPartitionCounts()) {
         comparePartitionCount(file.topic(), destination);
       }
-      // These calls only validate the record. They throw if it cannot be replayed.
-      destination.partition(record.get());
-      destination.prepare(record.get());
+      partitions.add(Map.entry(file.topic(), record.get().partition()));
+      destination.check(record.get());
     }
     if (count == 0) {
       output.warn(name + " has no records");
     }
+    reportEncodings();
     ExportRange allRecords = ExportRange.newBuilder().setEndOffset(count).build();
-    return new ReplayState(
-        identity, 0, Long.MAX_VALUE, count == 0 ? List.of() : List.of(allRecords));
+    ReplayState state =
+        new ReplayState(identity, 0, Long.MAX_VALUE, count == 0 ? List.of() : List.of(allRecords));
+    if (destination.mixesPartitions(topics.size(), partitions.size())) {
+      state.markMerged();
+    }
+    return state;
+  }
+
+  /** Lets the user notice a schema ID that was removed by mistake while editing. */
+  private void reportEncodings() {
+    if (encoder.encodedCount() > 0) {
+      output.line(
+          "Encoded "
+              + Plurals.count(encoder.encodedCount(), "value")
+              + " with the original schema.");
+    }
+    if (encoder.plainJsonCount() > 0) {
+      output.line(
+          "Formatted "
+              + Plurals.count(encoder.plainJsonCount(), "value")
+              + " without a schema ID as JSON text.");
+    }
   }
 
   /**
@@ -145,11 +192,13 @@ final class FileInput implements ReplayInput {
   }
 
   private ReplayFile parse() throws IOException {
-    return new ReplayFile(name, Channels.newInputStream(snapshot.position(0)));
+    return new ReplayFile(name, Channels.newInputStream(snapshot.position(0)), encoder);
   }
 
   @Override
   public void close() throws IOException {
-    snapshot.close();
+    try (schemas) {
+      snapshot.close();
+    }
   }
 }

@@ -8,18 +8,31 @@ import io.whence.v1.RecordHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The fields of a decoded export with which a replay restores the framing of a key or value. */
 final class FramingFields {
+  private static final Pattern FRAMING_HEADER =
+      Pattern.compile("__(key|value)_schema_id|apicurio\\..*");
+
   private FramingFields() {}
 
-  /** Writes the fields for the "key" or "value" of a record, which must have been decoded. */
   static void write(JsonGenerator json, String name, ReadRecord record) throws IOException {
+    write(json, name, record, false);
+  }
+
+  /** Writes the fields for the "key" or "value" of a record, which must have been decoded. */
+  static void write(JsonGenerator json, String name, ReadRecord record, boolean taggedUnions)
+      throws IOException {
     DecodedData data = name.equals("key") ? record.getDecodedKey() : record.getDecodedValue();
     if (data.getSchemaId() == 0 && data.getSchemaGuid().isEmpty()) {
       // Without this marker, a replay would take the document for plain JSON.
       json.writeBooleanField(name + "SchemaFile", true);
       return;
+    }
+    if (taggedUnions) {
+      // A tag cannot always be distinguished from a map with one entry.
+      json.writeBooleanField(name + "UnionsTagged", true);
     }
     // An empty prefix without a schema header comes from a server that does not report prefixes.
     if (hasSchemaHeader(name, record.getHeadersList())
@@ -45,6 +58,11 @@ final class FramingFields {
     return has(headers, "__" + name + "_schema_id")
         || has(headers, "apicurio." + name + ".globalId")
         || has(headers, "apicurio." + name + ".contentId");
+  }
+
+  /** Returns whether a header describes how the key or value is encoded. */
+  static boolean isFraming(RecordHeader header) {
+    return header.hasValue() && FRAMING_HEADER.matcher(header.getKey()).matches();
   }
 
   private static boolean has(List<RecordHeader> headers, String key) {

@@ -7,9 +7,15 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.common.base.Utf8;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.DisplayText;
+import io.whence.decode.EncodingException;
 import io.whence.v1.RecordData;
 import io.whence.v1.RecordHeader;
 import java.io.CharConversionException;
@@ -18,14 +24,12 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a JSON Lines file that the export command wrote without {@code --decode}. The parser also
- * accepts the variations that editors and jq produce: indented records, one enclosing array, a byte
- * order mark and UTF-16. Unknown fields are rejected, because they are probably editing mistakes.
- * Not thread-safe.
+ * Parses a JSON Lines file that the export command wrote. The parser also accepts the variations
+ * that editors and jq produce: indented records, one enclosing array, a byte order mark and UTF-16.
+ * Unknown fields are rejected, because they are probably editing mistakes. Not thread-safe.
  */
 final class ReplayFile {
   private static final JsonFactory JSON_FACTORY =
@@ -38,8 +42,12 @@ final class ReplayFile {
                   .build())
           .build();
 
+  private static final String NOT_UTF_8 =
+      "the file has an unsupported encoding, such as Windows-1252; save it as UTF-8";
+
   private final String name;
   private final JsonParser parser;
+  private final ReplayEncoder encoder;
   private String topic = "";
 
   /** The fields of the record that is being parsed. */
@@ -47,12 +55,14 @@ final class ReplayFile {
     final RecordData.Builder data = RecordData.newBuilder();
     int partition = ReplayRecord.NO_PARTITION;
     long offset = -1;
-    boolean hasValue;
+    final ExportedData key = new ExportedData("key");
+    final ExportedData value = new ExportedData("value");
     @Nullable Long timeMs;
   }
 
-  ReplayFile(String name, InputStream input) throws IOException {
+  ReplayFile(String name, InputStream input, ReplayEncoder encoder) throws IOException {
     this.name = name;
+    this.encoder = encoder;
     this.parser = JSON_FACTORY.createParser(input);
   }
 
@@ -76,6 +86,18 @@ final class ReplayFile {
       }
       return token == null ? Optional.empty() : Optional.of(record());
     } catch (JsonProcessingException e) {
+      if (e.getOriginalMessage().startsWith("Invalid UTF-8")) {
+        // Jackson also gives this message for a valid character that starts an unquoted value.
+        throw invalid(
+            parser.currentLocation().getLineNr(),
+            parser.hasToken(JsonToken.FIELD_NAME)
+                ? "invalid JSON (a character such as a curly quote is outside a string)"
+                : NOT_UTF_8);
+      } else if (e.getOriginalMessage().endsWith("end-of-input in field name")) {
+        // Jackson also gives this message for invalid UTF-8 near the end of a name.
+        throw invalid(
+            parser.currentLocation().getLineNr(), "a field name is cut off, or " + NOT_UTF_8);
+      }
       String cause =
           e.getOriginalMessage().replaceFirst("(?s)( \\(start marker|\\n|: enable `).*", "");
       throw invalid(
@@ -84,8 +106,7 @@ final class ReplayFile {
               + DisplayText.truncate(cause, 120)
               + "); expected the output of 'whence export --format jsonl'");
     } catch (CharConversionException e) {
-      throw invalid(
-          parser.currentLocation().getLineNr(), "invalid characters; save the file as UTF-8");
+      throw invalid(parser.currentLocation().getLineNr(), NOT_UTF_8);
     }
   }
 
@@ -97,7 +118,7 @@ final class ReplayFile {
       parser.nextToken();
       read(field, fields);
     }
-    if (!fields.hasValue) {
+    if (fields.value.json == null) {
       throw invalid(line, "\"value\" is missing; write null for a tombstone");
     }
     if (fields.timeMs != null) {
@@ -106,6 +127,8 @@ final class ReplayFile {
       }
       fields.data.setTimestampMs(fields.timeMs);
     }
+    encode(fields.key, fields, line).ifPresent(fields.data::setKey);
+    encode(fields.value, fields, line).ifPresent(fields.data::setValue);
     String location = name + ", line " + line;
     boolean hasOriginalPosition = !topic.isEmpty() && fields.partition >= 0 && fields.offset >= 0;
     return ReplayRecord.of(
@@ -132,19 +155,40 @@ final class ReplayFile {
       case "time" -> fields.timeMs = isNull() ? null : time();
       // These fields are ignored, because export derives them from the key, value or headers.
       case "eventTimestamp", "eventTime", "eventTimeError" -> parser.skipChildren();
-      case "key" -> bytes(field).ifPresent(fields.data::setKey);
-      case "value" -> {
-        fields.hasValue = true;
-        bytes(field).ifPresent(fields.data::setValue);
-      }
+      case "key" -> fields.key.json = document(field);
+      case "value" -> fields.value.json = document(field);
       case "headers" -> headers(fields.data);
+      default -> readSchemaField(field, field.startsWith("key") ? fields.key : fields.value);
+    }
+  }
+
+  private void readSchemaField(String field, ExportedData data) throws IOException {
+    switch (field) {
+      case "keySchemaId", "valueSchemaId" ->
+          data.schemaId = isNull() ? 0 : (int) number(field, Integer.MAX_VALUE);
+      case "keySchemaGuid", "valueSchemaGuid" -> data.schemaGuid = isNull() ? "" : text(field);
+      case "keyPrefix", "valuePrefix" -> data.prefix = base64(field);
+      case "keyBytes" -> data.original = base64(field);
+      case "keyError", "valueError" -> data.failedToDecode = !document(field).isJsonNull();
+      case "keyUnionsTagged", "valueUnionsTagged" ->
+          data.taggedUnions = document(field).equals(new JsonPrimitive(true));
+      case "valueSchemaFile" ->
+          throw invalid(
+              "the value was decoded with --schema, and replay encodes only with schemas from a"
+                  + " registry; export without --schema, and write a new value as {\"base64\":\"...\"}");
       default ->
           throw invalid(
-              field.matches("(key|value)(Schema(Id|Guid)|Error)")
-                  ? "the record is decoded; export it again without --decode. To change an Avro or Protobuf value, serialize it yourself and write it as {\"base64\":\"...\"}"
-                  : "unknown field \""
-                      + DisplayText.truncate(field, 40)
-                      + "\"; expected topic, partition, offset, timestamp, time, key, value or headers");
+              "unknown field \""
+                  + DisplayText.truncate(field, 40)
+                  + "\"; expected topic, partition, offset, timestamp, time, key, value or headers");
+    }
+  }
+
+  private Optional<ByteString> encode(ExportedData data, Fields fields, int line) {
+    try {
+      return encoder.encode(data, topic, fields.data);
+    } catch (ExportedData.InvalidException | EncodingException e) {
+      throw invalid(line, String.valueOf(e.getMessage()));
     }
   }
 
@@ -162,7 +206,7 @@ final class ReplayFile {
         parser.nextToken();
         switch (parser.currentName()) {
           case "key" -> header.setKey(text("key"));
-          case "value" -> bytes("value").ifPresent(header::setValue);
+          case "value" -> headerValue().ifPresent(header::setValue);
           default -> throw invalid(expected);
         }
       }
@@ -173,43 +217,56 @@ final class ReplayFile {
     }
   }
 
-  /**
-   * Reads a key or value, which is null, a string, or an object such as {@code {"base64":"..."}}
-   * whose only field names the encoding.
-   */
-  private Optional<ByteString> bytes(String field) throws IOException {
-    if (isNull()) {
-      return Optional.empty();
-    } else if (parser.hasToken(JsonToken.VALUE_STRING)) {
-      return Optional.of(ByteString.copyFromUtf8(text(field)));
+  private Optional<ByteString> headerValue() throws IOException {
+    try {
+      return ExportedData.bytes("value", document("value"));
+    } catch (ExportedData.InvalidException e) {
+      throw invalid("a header's " + e.getMessage());
     }
-    String encoding = parser.hasToken(JsonToken.START_OBJECT) ? parser.nextFieldName() : "";
-    Optional<ByteFormat> format =
-        Stream.of(ByteFormat.values())
-            .filter(
-                candidate -> candidate != ByteFormat.TEXT && candidate.toString().equals(encoding))
-            .findAny();
-    if (format.isPresent() && parser.nextToken() == JsonToken.VALUE_STRING) {
-      String encoded = parser.getText();
-      try {
-        if (parser.nextToken() == JsonToken.END_OBJECT) {
-          return Optional.of(format.get().parse(encoded));
+  }
+
+  private @Nullable ByteString base64(String field) throws IOException {
+    try {
+      return isNull() ? null : ByteFormat.BASE64.parse(text(field));
+    } catch (IllegalArgumentException e) {
+      throw invalid('"' + field + "\": " + e.getMessage());
+    }
+  }
+
+  /** Reads any JSON value. Numbers keep their text, so that none is rounded. */
+  private JsonElement document(String field) throws IOException {
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> {
+        JsonObject object = new JsonObject();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+          String key = wellFormed(field, parser.currentName());
+          parser.nextToken();
+          object.add(key, document(field));
         }
-      } catch (IllegalArgumentException e) {
-        throw invalid('"' + field + "\": " + e.getMessage());
+        yield object;
       }
-    }
-    throw invalid(
-        '"'
-            + field
-            + "\" must be a string, null or {\"base64\":\"...\"}; export without --decode, and write a JSON document as a string");
+      case START_ARRAY -> {
+        JsonArray array = new JsonArray();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          array.add(document(field));
+        }
+        yield array;
+      }
+      case VALUE_STRING -> new JsonPrimitive(text(field));
+      case VALUE_TRUE, VALUE_FALSE -> new JsonPrimitive(parser.getBooleanValue());
+      case VALUE_NULL -> JsonNull.INSTANCE;
+      default -> com.google.gson.JsonParser.parseString(parser.getText());
+    };
   }
 
   private String text(String field) throws IOException {
     if (!parser.hasToken(JsonToken.VALUE_STRING)) {
       throw invalid('"' + field + "\" must be a string");
     }
-    String text = parser.getText();
+    return wellFormed(field, parser.getText());
+  }
+
+  private String wellFormed(String field, String text) {
     try {
       // Throws if the text contains an unpaired surrogate.
       int unused = Utf8.encodedLength(text);

@@ -1,6 +1,5 @@
 package io.whence.cli.export;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,12 +9,14 @@ import com.google.protobuf.ByteString;
 import io.whence.cli.output.BadInputException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parsing of edited export files. */
 class ReplayFileTest {
@@ -53,9 +54,18 @@ class ReplayFileTest {
           {"vaule":"x"}                          | unknown field "vaule"
           {"key":"k"}                            | write null for a tombstone
           {"value":"a","value":"b"}              | Duplicate field
-          {"value":{"id":1}}                     | as a string
-          {"value":{"base64":"AA==","id":1}}     | as a string
-          {"value":"text","valueSchemaId":1}     | without --decode
+          {"value":{"long":1}}                   | as a string
+          {"value":1}                            | as a string
+          {"key":{"id":1},"value":null}          | "key" must be a string
+          {"value":{"id":1234567890123456800}}   | .value.id: 1234567890123456800 may have been rounded
+          {"value":[1e+18]}                      | .value[0]: 1e+18 may have been rounded
+          {"value":{"a":"\\ud800"}}              | surrogate
+          {"value":{"a":1},"valueError":"x"}     | remove "valueError"
+          {"value":{"a":1},"valuePrefix":""}     | has no "valueSchemaId"
+          {"value":{},"headers":[{"key":"__value_schema_id","value":"x"}]} | has no "valueSchemaId"
+          {"value":{},"valueSchemaGuid":"g"}     | header with the schema ID of the value is missing
+          {"value":{},"valueSchemaFile":true}    | export without --schema
+          {"value":“x”}                          | curly quote
           {"value":{"base64":"*"}}               | expected base64
           {"value":"\\ud800"}                    | surrogate
           {"value":"x","timestamp":1.7e12}       | must be an integer
@@ -75,15 +85,43 @@ class ReplayFileTest {
         .hasMessageContaining(message);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"\"grün\"", "\"café au lait\"", "\"5 €\"", "{\"größe\":1}", "[\"é\"]"})
+  void windows1252File_isRejectedWithAdviceToSaveItAsUtf8(String value) {
+    byte[] saved = ("\n{\"value\":" + value + "}").getBytes(Charset.forName("windows-1252"));
+    assertThatThrownBy(() -> parse(saved)).hasMessageContainingAll("line 2", "save it as UTF-8");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"id\":1234567890123456789,\"n\":[1.10,-0,1E400,6.02e23,null],\"s\":\"<ü>\\n\"}",
+        "{\"base64\":\"AA==\",\"id\":1}",
+        "[]"
+      })
+  void objectOrArrayWithoutSchema_becomesCompactJsonWithUnchangedNumbers(String json)
+      throws IOException {
+    byte[] line = ("{\"value\":" + json.replace(",", ",\n ") + "}").getBytes(UTF_8);
+    assertThat(parse(line).get(0).data().getValue().toStringUtf8()).isEqualTo(json);
+  }
+
   @Test
-  void latin1File_isRejectedAsInvalidUtf8() {
-    assertThatThrownBy(() -> parse("{\"value\":\"grün\"}".getBytes(ISO_8859_1)))
-        .hasMessageContaining("line 1")
-        .hasMessageContaining("UTF-8");
+  void valueThatFailedToDecode_keepsItsBytes() throws IOException {
+    String line = "{\"value\":{\"base64\":\"AAAAAAn/\"},\"valueSchemaId\":9,\"valueError\":\"x\"}";
+    assertThat(parse(line.getBytes(UTF_8)).get(0).data().getValue())
+        .isEqualTo(ByteString.fromHex("0000000009ff"));
   }
 
   private static List<ReplayRecord> parse(byte[] bytes) throws IOException {
-    ReplayFile file = new ReplayFile("dead.jsonl", new ByteArrayInputStream(bytes));
+    ReplayFile file =
+        new ReplayFile(
+            "dead.jsonl",
+            new ByteArrayInputStream(bytes),
+            new ReplayEncoder(
+                request -> {
+                  throw new AssertionError(request);
+                },
+                false));
     List<ReplayRecord> copies = new ArrayList<>();
     for (Optional<ReplayRecord> copy = file.next(); copy.isPresent(); copy = file.next()) {
       copies.add(copy.get());
