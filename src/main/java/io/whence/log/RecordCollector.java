@@ -2,10 +2,7 @@ package io.whence.log;
 
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
-import io.whence.record.SourceRecord;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects copies of the visited records until a limit on their count or total size is reached. Not
@@ -13,12 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordCollector implements RecordVisitor {
   private final long startOffset;
-  private final int maxRecords;
-  private final long maxBytes;
   private final long maxRecordBytes;
-  private final List<StoredRecord> records = new ArrayList<>();
-  private long bytes;
-  private boolean full;
+  private final RecordPage page;
+  private boolean reachedLargeRecord;
 
   RecordCollector(long startOffset, int maxRecords, long maxBytes) {
     this(startOffset, maxRecords, maxBytes, StoredRecord.MAX_SIZE_BYTES);
@@ -30,8 +24,7 @@ final class RecordCollector implements RecordVisitor {
    */
   RecordCollector(long startOffset, int maxRecords, long maxBytes, long maxRecordBytes) {
     this.startOffset = startOffset;
-    this.maxRecords = maxRecords;
-    this.maxBytes = maxBytes;
+    this.page = new RecordPage(maxRecords, maxBytes);
     this.maxRecordBytes = maxRecordBytes;
   }
 
@@ -40,33 +33,27 @@ final class RecordCollector implements RecordVisitor {
     if (record.offset() < startOffset) {
       return true;
     }
-    if (record.sizeInBytes() > maxRecordBytes) {
-      if (records.isEmpty()) {
-        throw StoredRecord.tooLarge(record.offset(), record.sizeInBytes(), maxRecordBytes);
+    int headerCount = record.headerCount();
+    if (StoredRecord.heapBytes(record.sizeInBytes(), headerCount) > maxRecordBytes) {
+      if (records().isEmpty()) {
+        throw StoredRecord.tooLarge(
+            record.offset(), record.sizeInBytes(), headerCount, maxRecordBytes);
       }
-      full = true;
+      reachedLargeRecord = true;
       return false;
     }
-    StoredRecord storedRecord =
+    page.add(
         new StoredRecord(
-            LogSnapshot.stampOf(batch, record), record.key(), record.value(), record.headers());
-    long size = sizeOf(storedRecord);
-    if (!records.isEmpty() && bytes + size > maxBytes) {
-      full = true;
-      return false;
-    }
-    records.add(storedRecord);
-    bytes += size;
-    full = records.size() >= maxRecords || bytes >= maxBytes;
-    return !full;
+            LogSnapshot.stampOf(batch, record), record.key(), record.value(), record.headers()));
+    return !page.isFull();
   }
 
   boolean isFull() {
-    return full;
+    return reachedLargeRecord || page.isFull();
   }
 
   List<StoredRecord> records() {
-    return records;
+    return page.records();
   }
 
   /**
@@ -74,18 +61,6 @@ final class RecordCollector implements RecordVisitor {
    * end}.
    */
   long nextOffset(long end) {
-    return full ? records.get(records.size() - 1).stamp().offset() + 1 : end;
-  }
-
-  private static long sizeOf(StoredRecord record) {
-    long size = sizeOf(record.key()) + sizeOf(record.value());
-    for (SourceRecord.Header header : record.headers()) {
-      size += header.key().length() + sizeOf(header.value());
-    }
-    return size;
-  }
-
-  private static long sizeOf(byte @Nullable [] bytes) {
-    return bytes == null ? 0 : bytes.length;
+    return isFull() ? records().get(records().size() - 1).stamp().offset() + 1 : end;
   }
 }

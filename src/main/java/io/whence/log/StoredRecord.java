@@ -21,24 +21,54 @@ public record StoredRecord(
   public static final long MAX_SIZE_BYTES =
       Math.max(1 << 20, Runtime.getRuntime().maxMemory() / 32);
 
+  /** The approximate heap for the objects of one record or header, including its protobuf form. */
+  private static final int OBJECT_BYTES = 128;
+
   public StoredRecord {
     headers = List.copyOf(headers);
   }
 
-  /** Returns the error for a record above the size limit. */
-  public static WhenceException tooLarge(long offset, long sizeInBytes, long largestBytes) {
+  /** Returns the size of the key, value and headers. */
+  public long contentBytes() {
+    long size = sizeOf(key) + sizeOf(value);
+    for (SourceRecord.Header header : headers) {
+      size += header.key().length() + sizeOf(header.value());
+    }
+    return size;
+  }
+
+  private static long sizeOf(byte @Nullable [] bytes) {
+    return bytes == null ? 0 : bytes.length;
+  }
+
+  /** Estimates the heap that the record occupies. */
+  public long heapBytes() {
+    return heapBytes(contentBytes(), headers.size()) + OBJECT_BYTES;
+  }
+
+  static long heapBytes(long sizeInBytes, int headerCount) {
+    return sizeInBytes + (long) OBJECT_BYTES * headerCount;
+  }
+
+  /** Throws if a record is above the size limit. Call this before allocating the record. */
+  public static void requireReadable(long offset, long sizeInBytes, int headerCount) {
+    if (heapBytes(sizeInBytes, headerCount) > MAX_SIZE_BYTES) {
+      throw tooLarge(offset, sizeInBytes, headerCount, MAX_SIZE_BYTES);
+    }
+  }
+
+  static WhenceException tooLarge(long offset, long sizeInBytes, int headerCount, long limitBytes) {
     return WhenceException.of(
         ErrorReason.UNSUPPORTED,
-        "the record at offset "
-            + offset
-            + " is "
-            + sizeInBytes
-            + " bytes long, which exceeds the read limit of "
-            + largestBytes
-            + " (1/32 of the heap); read from the next offset, or increase the heap (-Xmx)",
+        "the record at offset %s is %s bytes long%s, which exceeds the read limit of %s (1/32 of the heap); read from the next offset, or increase the heap (-Xmx)"
+            .formatted(
+                offset,
+                sizeInBytes,
+                sizeInBytes > limitBytes ? "" : " and has " + headerCount + " headers",
+                limitBytes),
         "offset",
         offset,
         "limit_bytes",
-        largestBytes);
+        limitBytes);
   }
 }

@@ -68,6 +68,11 @@ public final class WhenceException extends RuntimeException {
     return Map.copyOf(byName);
   }
 
+  /** Returns this error with another message and metadata. */
+  public WhenceException reworded(String message, Map<String, String> newMetadata) {
+    return new WhenceException(reason, message, Map.copyOf(newMetadata), getCause());
+  }
+
   public ErrorReason reason() {
     return reason;
   }

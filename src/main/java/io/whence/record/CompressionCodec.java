@@ -52,7 +52,7 @@ public enum CompressionCodec {
    * @throws WhenceException {@code UNSUPPORTED} if the library failed to load; the batch itself may
    *     be valid
    */
-  void throwIfLibraryFailedToLoad(Throwable failure) {
+  public void throwIfLibraryFailedToLoad(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LinkageError) {
         throw libraryLoadError(cause);

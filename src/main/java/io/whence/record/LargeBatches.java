@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
  * a thread must not block while it holds the permit. Thread-safe.
  */
 final class LargeBatches {
-  /** Shared by the whole process. */
-  static final LargeBatches SHARED = new LargeBatches(16 << 20);
+  /** Shared by the whole process. Every worker may hold a batch of the threshold's size. */
+  static final LargeBatches SHARED =
+      new LargeBatches((int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64));
 
   private final int thresholdBytes;
   private final Semaphore permit = new Semaphore(1, true);

@@ -195,16 +195,21 @@ public final class RecordCursor {
     return readNullable("value");
   }
 
-  /** Returns the headers, in order; unmodifiable. */
-  public List<SourceRecord.Header> headers() {
+  /** Returns the number of headers, without decoding them. */
+  public int headerCount() {
     seekToKey();
     skipNullable("key");
     skipNullable("value");
     int count = in.readVarint();
-    // A corrupt count can be huge. The remaining input limits the allocation below.
-    if (count < 0) {
+    if (count < 0 || count > in.remaining()) {
       throw new InvalidBatchException("expected a header count, found " + count);
     }
+    return count;
+  }
+
+  /** Returns the headers, in order; unmodifiable. */
+  public List<SourceRecord.Header> headers() {
+    int count = headerCount();
     List<SourceRecord.Header> headers = new ArrayList<>(Math.min(count, in.remaining() / 2));
     for (int i = 0; i < count; i++) {
       byte[] key = in.readBytes(in.readLength("header key"));

@@ -4,6 +4,8 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
+import io.whence.model.ReadErrors;
+import io.whence.model.WhenceException;
 import java.util.List;
 
 /**
@@ -38,14 +40,23 @@ final class LocalScan implements RecordScan {
   @Override
   public Chunk next() {
     Range range = ranges.get(rangeIndex);
+    try {
+      return next(range);
+    } catch (WhenceException e) {
+      throw ReadErrors.in(range.partition(), e);
+    }
+  }
+
+  private Chunk next(Range range) {
     long offset = range.startOffset() + offsetsRead;
     long end = range.endOffset();
     LogSnapshot log = source.snapshot(range.partition());
     if (offset < log.logStartOffset()) {
-      throw range.offsetOutOfRangeError(offset);
+      throw ReadErrors.offsetOutOfRange(range.partition(), offset);
     }
     if (end > log.endOffset(isolation)) {
-      throw range.offsetOutOfRangeError(Math.max(offset, log.endOffset(isolation)));
+      throw ReadErrors.offsetOutOfRange(
+          range.partition(), Math.max(offset, log.endOffset(isolation)));
     }
     int maxRecords = (int) Math.min(CHUNK_RECORDS, end - offset);
     List<StoredRecord> records = log.read(offset, maxRecords, CHUNK_BYTES, isolation, cancellation);
@@ -57,7 +68,8 @@ final class LocalScan implements RecordScan {
         new Chunk(
             rangeIndex,
             records.stream().filter(record -> record.stamp().offset() < end).toList(),
-            nextOffset);
+            nextOffset,
+            -1);
     offsetsRead = nextOffset - range.startOffset();
     if (nextOffset == end) {
       rangeIndex++;

@@ -58,11 +58,12 @@ class LayerRules {
       kafka.protocol.lookup: kafka.client remote
       kafka.protocol.produce: kafka.client record
       kafka.protocol.probe: kafka.client
+      kafka.protocol.read: kafka.client log
       source.kafka.replica: source kafka.protocol.fetch kafka.protocol.logend log.follower
       source.kafka.index: source.kafka.replica
       source.kafka.membership: cluster kafka log.file
       source.kafka.write: source.kafka.replica kafka.protocol.produce
-      source.kafka: source.kafka.write source.kafka.index source.kafka.membership kafka.protocol.lookup
+      source.kafka: source.kafka.write source.kafka.index source.kafka.membership kafka.protocol.lookup kafka.protocol.read
       commit: lookup
       commit.format: commit
       commit.rules: commit.format

@@ -7,12 +7,14 @@ import java.util.concurrent.TimeUnit;
 /** A progress line that is updated a few times per second. Not thread-safe. */
 final class ExportProgress {
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long THROTTLE_WARNING_MS = 1_000;
   private static final int BAR_COLUMNS = 20;
 
   private final OutputOptions output;
   private final boolean sharesTerminal;
   private long lastUpdateNanos = System.nanoTime() - INTERVAL_NANOS;
   private boolean visible;
+  private long throttledMs;
 
   ExportProgress(OutputOptions output) {
     this.output = output;
@@ -27,6 +29,16 @@ final class ExportProgress {
       lastUpdateNanos = System.nanoTime();
       visible = true;
     }
+  }
+
+  /** Adds time that was spent under a broker quota, and warns once when it becomes noticeable. */
+  void reportThrottling(long millis) {
+    if (throttledMs < THROTTLE_WARNING_MS && throttledMs + millis >= THROTTLE_WARNING_MS) {
+      erase();
+      output.warn(
+          "the brokers are throttling this read; to speed it up, raise the client's consumer_byte_rate quota");
+    }
+    throttledMs += millis;
   }
 
   /** Erases the progress line if records are about to be printed on the same terminal. */

@@ -10,19 +10,24 @@ import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ReadRecord;
+import io.whence.v1.RecordInfo;
 import java.io.Flushable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
 /**
  * Reads offset ranges with the ExportRecords RPC. A call can be interrupted when its deadline
  * expires, when the connection reaches its maximum age, or when the server restarts. The reader
- * then starts a new call at the first unread offset of each range. Not thread-safe.
+ * then starts a new call at the first unread offset of each range. It passes the leader epoch of
+ * that position, so the call fails if Kafka has replaced records that were already read. Not
+ * thread-safe.
  */
 final class ExportReader {
   private static final Set<Status.Code> RESUMABLE =
@@ -39,6 +44,10 @@ final class ExportReader {
   private final ExportProgress progress;
   private final long limit;
   private final List<ExportRange> unreadRanges = new ArrayList<>();
+
+  /** The end of the last completed range of each partition, as an empty range with its epoch. */
+  private final Map<ExportRange, ExportRange> positions = new HashMap<>();
+
   private long records;
   private long undecodableRecordCount;
   private long missingEventTimeCount;
@@ -86,7 +95,7 @@ final class ExportReader {
   /** Passes each matching record of the ranges to the sink exactly once, up to the limit. */
   void read(ExportRecordsRequest baseRequest, List<ExportRange> ranges)
       throws IOException, InterruptedException {
-    unreadRanges.addAll(ranges);
+    ranges.stream().map(this::continued).forEach(unreadRanges::add);
     totalOffsets =
         ranges.stream()
             .mapToDouble(range -> (double) (range.getEndOffset() - range.getStartOffset()))
@@ -102,6 +111,14 @@ final class ExportReader {
     } finally {
       progress.erase();
     }
+  }
+
+  /** Adds the epoch to a range that starts where an earlier range of its partition ended. */
+  private ExportRange continued(ExportRange range) {
+    ExportRange reached = positions.get(ExportPlan.partitionKey(range));
+    return reached != null && reached.getStartOffset() == range.getStartOffset()
+        ? reached.toBuilder().setEndOffset(range.getEndOffset()).build()
+        : range;
   }
 
   private void call(ExportRecordsRequest request) throws IOException, InterruptedException {
@@ -140,15 +157,7 @@ final class ExportReader {
     missingEventTimeCount += response.getWithoutEventTimeCount();
     try {
       for (ExportChunk chunk : response.getChunksList()) {
-        ExportRange range = unreadRanges.get(chunk.getRangeIndex());
-        for (ReadRecord record : chunk.getRecordsList()) {
-          sink.accept(range, record);
-        }
-        sink.advance(range, chunk.getNextOffset());
-        records += chunk.getRecordsCount();
-        offsetsRead += (double) (chunk.getNextOffset() - range.getStartOffset());
-        unreadRanges.set(
-            chunk.getRangeIndex(), range.toBuilder().setStartOffset(chunk.getNextOffset()).build());
+        deliver(chunk);
       }
       output.flush();
     } catch (IOException e) {
@@ -156,6 +165,38 @@ final class ExportReader {
     }
     responses++;
     lastResponseNanos = System.nanoTime();
+    if (response.getThrottledMs() > 0) {
+      progress.reportThrottling(response.getThrottledMs());
+    }
     progress.show(records, offsetsRead / totalOffsets);
+  }
+
+  private void deliver(ExportChunk chunk) throws IOException {
+    ExportRange range = unreadRanges.get(chunk.getRangeIndex());
+    for (ReadRecord record : chunk.getRecordsList()) {
+      RecordInfo info = record.getInfo();
+      range =
+          withEpoch(
+              range, chunk.hasLastLeaderEpoch() && info.hasLeaderEpoch(), info.getLeaderEpoch());
+      sink.accept(range, record);
+    }
+    range = withEpoch(range, chunk.hasLastLeaderEpoch(), chunk.getLastLeaderEpoch());
+    sink.advance(range, chunk.getNextOffset());
+    records += chunk.getRecordsCount();
+    offsetsRead += (double) (chunk.getNextOffset() - range.getStartOffset());
+    ExportRange rest = range.toBuilder().setStartOffset(chunk.getNextOffset()).build();
+    unreadRanges.set(chunk.getRangeIndex(), rest);
+    if (rest.getStartOffset() == rest.getEndOffset()) {
+      positions.put(ExportPlan.partitionKey(rest), rest);
+    }
+  }
+
+  private static ExportRange withEpoch(ExportRange range, boolean known, int epoch) {
+    if (!known) {
+      return range.hasLastLeaderEpoch() ? range.toBuilder().clearLastLeaderEpoch().build() : range;
+    }
+    return range.hasLastLeaderEpoch() && range.getLastLeaderEpoch() == epoch
+        ? range
+        : range.toBuilder().setLastLeaderEpoch(epoch).build();
   }
 }

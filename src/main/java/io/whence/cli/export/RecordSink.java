@@ -4,7 +4,10 @@ import io.whence.v1.ExportRange;
 import io.whence.v1.ReadRecord;
 import java.io.IOException;
 
-/** Receives exported records. */
+/**
+ * Receives exported records. Each range has the leader epoch, if known, with which a later call
+ * resumes after that record or at that offset.
+ */
 interface RecordSink {
   void accept(ExportRange range, ReadRecord record) throws IOException;
 

@@ -148,8 +148,14 @@ public final class ExportHandler {
       if (ranges.containsKey(partition)) {
         throw BadRequests.invalid(field, partition, "a partition may have only one range");
       }
+      if (range.getLastLeaderEpoch() < 0) {
+        throw BadRequests.invalid(
+            field.child("last_leader_epoch"), range.getLastLeaderEpoch(), "must not be negative");
+      }
+      int epoch = range.hasLastLeaderEpoch() ? range.getLastLeaderEpoch() : -1;
       ranges.put(
-          partition, new RecordScan.Range(partition, range.getStartOffset(), range.getEndOffset()));
+          partition,
+          new RecordScan.Range(partition, range.getStartOffset(), range.getEndOffset(), epoch));
     }
     return List.copyOf(ranges.values());
   }
@@ -190,7 +196,7 @@ public final class ExportHandler {
 
     /**
      * Releases the export on a worker, because a cancellation arrives on an event loop and closing
-     * a consumer can block.
+     * connections can block.
      */
     void end() {
       if (!submit(this::release)) {

@@ -1,6 +1,7 @@
 package io.whence.service.topic;
 
 import io.whence.log.StoredRecord;
+import io.whence.model.WhenceException;
 import io.whence.source.RecordScan;
 import io.whence.source.RecordScan.Chunk;
 import io.whence.v1.ExportChunk;
@@ -36,6 +37,11 @@ final class ExportResponses implements AutoCloseable {
    */
   private @Nullable Chunk pendingChunk;
 
+  /** A read failure that is thrown once the records before it have been sent. */
+  private @Nullable WhenceException pendingFailure;
+
+  private long reportedThrottleMs;
+
   ExportResponses(RecordScan scan, ExportFilter filter, long limit, Runnable topicCheck) {
     this.scan = scan;
     this.filter = filter;
@@ -44,7 +50,8 @@ final class ExportResponses implements AutoCloseable {
   }
 
   boolean hasNext() {
-    return remainingRecords > 0 && (pendingChunk != null || scan.hasNext());
+    return remainingRecords > 0
+        && (pendingChunk != null || pendingFailure != null || scan.hasNext());
   }
 
   ExportRecordsResponse next() {
@@ -52,9 +59,7 @@ final class ExportResponses implements AutoCloseable {
     startNanos = System.nanoTime();
     responseBytes = 0;
     try {
-      do {
-        response.addChunks(filterChunk(pendingChunk == null ? scan.next() : pendingChunk));
-      } while (hasNext() && responseBytes < RESPONSE_BYTES && !isTimeLimitReached());
+      fill(response);
     } finally {
       topicCheck.run(); // An exception from this check replaces any read failure.
     }
@@ -62,7 +67,28 @@ final class ExportResponses implements AutoCloseable {
       scan.verifyTopics();
     }
     filter.report(response);
+    response.setThrottledMs(scan.throttledMs() - reportedThrottleMs);
+    reportedThrottleMs = scan.throttledMs();
     return response.build();
+  }
+
+  private void fill(ExportRecordsResponse.Builder response) {
+    if (pendingFailure != null) {
+      throw pendingFailure;
+    }
+    do {
+      Chunk chunk;
+      try {
+        chunk = pendingChunk == null ? scan.next() : pendingChunk;
+      } catch (WhenceException e) {
+        if (response.getChunksCount() == 0) {
+          throw e;
+        }
+        pendingFailure = e;
+        return;
+      }
+      response.addChunks(filterChunk(chunk));
+    } while (hasNext() && responseBytes < RESPONSE_BYTES && !isTimeLimitReached());
   }
 
   /**
@@ -83,9 +109,9 @@ final class ExportResponses implements AutoCloseable {
     for (int i = 0; i < records.size(); i++) {
       StoredRecord record = records.get(i);
       if (remainingRecords == 0 || (i > 0 && isFull())) {
-        pendingChunk =
-            new Chunk(chunk.rangeIndex(), records.subList(i, records.size()), chunk.nextOffset());
-        return result.setNextOffset(record.stamp().offset()).build();
+        pendingChunk = chunk.withRecords(records.subList(i, records.size()));
+        int epoch = chunk.lastEpoch() < 0 ? -1 : record.stamp().partitionLeaderEpoch();
+        return endingAt(result, record.stamp().offset(), epoch);
       }
       ReadRecord match = filter.match(chunk.rangeIndex(), record);
       if (match != null) {
@@ -95,7 +121,14 @@ final class ExportResponses implements AutoCloseable {
       }
     }
     pendingChunk = null;
-    return result.setNextOffset(chunk.nextOffset()).build();
+    return endingAt(result, chunk.nextOffset(), chunk.lastEpoch());
+  }
+
+  private static ExportChunk endingAt(ExportChunk.Builder chunk, long nextOffset, int epoch) {
+    if (epoch >= 0) {
+      chunk.setLastLeaderEpoch(epoch);
+    }
+    return chunk.setNextOffset(nextOffset).build();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.whence.log.StoredRecord;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
+import io.whence.model.ReadErrors;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -58,14 +59,18 @@ public final class ReadHandler {
     LogBounds bounds = log.bounds(isolation);
     long offset = offset(request, partition, bounds);
     ReadRange range = new ReadRange(partition, offset, maxRecords, maxBytes, isolation);
-    List<StoredRecord> records =
-        TopicIdCheck.read(
-            source,
-            request.getTopic(),
-            topicId,
-            () -> source.read(log, range, scope.cancellation()));
-    audit(source, range, records.size(), scope);
-    return response(records, bounds, mapper, eventTimes, range, scope);
+    try {
+      List<StoredRecord> records =
+          TopicIdCheck.read(
+              source,
+              request.getTopic(),
+              topicId,
+              () -> source.read(log, range, scope.cancellation()));
+      audit(source, range, records.size(), scope);
+      return response(records, bounds, mapper, eventTimes, range, scope);
+    } catch (WhenceException e) {
+      throw ReadErrors.in(partition, e);
+    }
   }
 
   private static void audit(LogSource source, ReadRange range, int records, CallScope scope) {
@@ -95,6 +100,10 @@ public final class ReadHandler {
               + " of "
               + partition
               + "; use an offset in that range",
+          "topic",
+          partition.topic(),
+          "partition",
+          partition.partition(),
           "offset",
           offset,
           "log_start_offset",

@@ -1,14 +1,13 @@
 package io.whence.source.kafka;
 
 import io.whence.kafka.Deadline;
+import io.whence.kafka.protocol.read.FetchRange;
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
-import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.KafkaWait;
 import io.whence.model.TopicPartition;
-import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
@@ -16,6 +15,7 @@ import io.whence.source.kafka.replica.KafkaPartition;
 import io.whence.source.kafka.replica.LeaderBounds;
 import io.whence.source.kafka.replica.LeaderResponses;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Reads records from the brokers for the read and scan requests of a Kafka source. A consumer
- * addresses topics by name, so this class checks that a topic was not recreated during the read.
+ * Reads records from the brokers for the read and scan requests of a Kafka source. Older brokers
+ * address topics by name, so this class checks that a topic was not recreated during the read.
  * Thread-safe.
  */
 final class RecordReads {
@@ -48,13 +48,12 @@ final class RecordReads {
     this.checks = checks;
     this.timing = timing;
     this.onBytesDownloaded = onBytesDownloaded;
-    this.reader =
-        new KafkaRecordReader(source, admin.clients(), timing.request(), onBytesDownloaded);
+    this.reader = new KafkaRecordReader(source, timing.request());
   }
 
   LogSnapshot snapshot(TopicPartition partition, Cancellation cancellation) {
     int number = partition.partition();
-    Deadline deadline = Deadline.in(timing.brokerTimeout(cancellation));
+    Deadline deadline = Deadline.in(timing.retries().timeout(cancellation));
     return LeaderBounds.list(
             admin, servedTopics.require(partition.topic()), List.of(number), deadline, cancellation)
         .snapshot(number);
@@ -63,12 +62,22 @@ final class RecordReads {
   RecordScan scan(
       List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
     Map<String, KafkaPartition> byTopic = new HashMap<>();
-    ranges.forEach(
-        range -> byTopic.put(range.partition().topic(), requirePartition(range.partition())));
-    return new ConsumerScan(
-        admin.clients().settings(),
+    List<FetchRange> fetchRanges = new ArrayList<>();
+    for (RecordScan.Range range : ranges) {
+      KafkaPartition partition = requirePartition(range.partition());
+      byTopic.put(range.partition().topic(), partition);
+      fetchRanges.add(
+          new FetchRange(
+              range.partition(),
+              partition.topicId(),
+              range.startOffset(),
+              range.endOffset(),
+              range.lastEpoch()));
+    }
+    return new BrokerScan(
+        admin.clients(),
         timing.request(),
-        ranges,
+        fetchRanges,
         isolation,
         () -> requireSameTopics(byTopic.values(), cancellation),
         onBytesDownloaded,
@@ -77,24 +86,22 @@ final class RecordReads {
 
   List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
     KafkaPartition partition = requirePartition(range.partition());
+    long end = log.endOffset(range.isolation());
     try (KafkaWait unused = KafkaWait.begin()) {
-      try {
-        List<StoredRecord> records =
-            reader.read(range, log.endOffset(range.isolation()), cancellation);
-        requireSameTopics(List.of(partition), cancellation);
-        return records;
-      } catch (WhenceException e) {
-        if (e.reason() == ErrorReason.OFFSET_OUT_OF_RANGE) {
-          requireSameTopics(List.of(partition), cancellation);
-        }
-        throw e;
+      List<StoredRecord> records = List.of();
+      if (range.offset() < end) {
+        var rest = new RecordScan.Range(range.partition(), range.offset(), end, -1);
+        records =
+            reader.read(scan(List.of(rest), range.isolation(), cancellation), range, cancellation);
       }
+      requireSameTopics(List.of(partition), cancellation);
+      return records;
     }
   }
 
   private void requireSameTopics(Collection<KafkaPartition> partitions, Cancellation cancellation) {
     List<String> names = partitions.stream().map(each -> each.partition().topic()).toList();
-    Duration timeout = timing.brokerTimeout(cancellation);
+    Duration timeout = timing.retries().timeout(cancellation);
     var ids =
         BrokerWait.block(
             cancellation, wait -> wait.await(timeout, () -> admin.topicIds(names), Map::values));

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.TopicIds;
 import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.protocol.read.FetchRange;
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
@@ -29,6 +31,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -79,9 +82,32 @@ class KafkaRecordReaderIT {
   }
 
   private static List<StoredRecord> read(String user, ReadRange range, long endOffset) {
-    return new KafkaRecordReader(
-            "cluster", new ClientFactory(client(user)), Duration.ofSeconds(20), bytes -> {})
-        .read(range, endOffset, Cancellation.NONE);
+    Duration timeout = Duration.ofSeconds(20);
+    String topic = range.partition().topic();
+    TopicId topicId = TopicIds.of(topic, topicId(topic));
+    BrokerScan scan =
+        new BrokerScan(
+            new ClientFactory(client(user)),
+            timeout,
+            List.of(new FetchRange(range.partition(), topicId, range.offset(), endOffset, -1)),
+            range.isolation(),
+            () -> {},
+            bytes -> {},
+            Cancellation.NONE);
+    return new KafkaRecordReader("cluster", timeout).read(scan, range, Cancellation.NONE);
+  }
+
+  private static Uuid topicId(String topic) {
+    return topic.equals("any")
+        ? Uuid.randomUuid()
+        : admin
+            .describeTopics(List.of(topic))
+            .allTopicNames()
+            .toCompletionStage()
+            .toCompletableFuture()
+            .join()
+            .get(topic)
+            .topicId();
   }
 
   private static void assertReason(ErrorReason reason, ThrowingCallable call) {
