@@ -1,5 +1,6 @@
 package io.whence.cli.export;
 
+import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -30,6 +31,11 @@ enum ByteFormat {
       }
     }
     return bytes.isValidUtf8();
+  }
+
+  /** Returns the most likely format of binary data, judging by its length. */
+  static ByteFormat likelyFor(ByteString bytes) {
+    return Stream.of(LONG, INT, UUID).filter(format -> format.canFormat(bytes)).findFirst().orElse(HEX);
   }
 
   /**

@@ -73,7 +73,8 @@ public final class ExportCommand implements Callable<Integer> {
       ExportPlan plan = selection.plan(client, server.source(), isolation, window);
       ExportRecordsRequest request =
           selection.request(server.source(), isolation, plan.fromMs, plan.toMs);
-      long records = export(client, plan, request);
+      ExportReader reader = export(client, plan, request);
+      long records = Math.min(reader.records(), selection.limit()); // --merge reads beyond the limit.
       warn(summary(records, plan, isolation));
       PartitionSet blockedPartitions =
           merge || records < selection.limit()
@@ -86,7 +87,7 @@ public final class ExportCommand implements Callable<Integer> {
         return ExitCode.SOME_FAILED;
       }
       if (records == 0) {
-        selection.reportNoMatch(client, request, plan.ranges);
+        selection.reportNoMatch(client, request, plan.ranges, reader);
       }
       return records == 0 ? ExitCode.NOTHING_FOUND : ExitCode.SUCCESS;
     } catch (StandardOutput.ClosedPipeException e) {
@@ -106,7 +107,7 @@ public final class ExportCommand implements Callable<Integer> {
             : ", read uncommitted (--read-committed omits aborted records)");
   }
 
-  private long export(Client client, ExportPlan plan, ExportRecordsRequest baseRequest)
+  private ExportReader export(Client client, ExportPlan plan, ExportRecordsRequest baseRequest)
       throws IOException, InterruptedException {
     RecordPrinter printer = printer(plan);
     ExportProgress progress = new ExportProgress(output());
@@ -139,7 +140,7 @@ public final class ExportCommand implements Callable<Integer> {
       sorter.drainTo(printer);
       printer.finish();
       reader.reportOmissions(baseRequest, output());
-      return Math.min(reader.records(), limit); // With --merge, the sorter applies the limit.
+      return reader;
     }
   }
 

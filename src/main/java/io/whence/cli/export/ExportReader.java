@@ -48,10 +48,8 @@ final class ExportReader {
   /** The end of the last completed range of each partition, as an empty range with its epoch. */
   private final Map<ExportRange, ExportRange> positions = new HashMap<>();
 
+  private final ExportTally tally = new ExportTally();
   private long records;
-  private long undecodableRecordCount;
-  private long missingEventTimeCount;
-  private String missingEventTimeExample = "";
   private long responses;
   private long lastResponseNanos;
   private double totalOffsets;
@@ -70,22 +68,13 @@ final class ExportReader {
     return records;
   }
 
-  /** Warns about records that could not be decoded for filtering, or that had no event time. */
+  ExportTally tally() {
+    return tally;
+  }
+
+  /** Warns about records to which a filter could not be applied, or that had no event time. */
   void reportOmissions(ExportRecordsRequest baseRequest, OutputOptions warnings) {
-    if (undecodableRecordCount > 0) {
-      warnings.warn(
-          "matches may be missing: "
-              + Plurals.count(undecodableRecordCount, "record")
-              + " could not be decoded; to see why, export with --decode and no filter");
-    }
-    if (missingEventTimeCount > 0) {
-      warnings.warn(
-          "%s %s without a usable event time; the first is %s"
-              .formatted(
-                  baseRequest.hasToMs() ? "left out" : "included",
-                  Plurals.count(missingEventTimeCount, "record"),
-                  missingEventTimeExample));
-    }
+    tally.reportOmissions(baseRequest, warnings);
   }
 
   boolean reachedLimit() {
@@ -150,11 +139,10 @@ final class ExportReader {
     if (!request.getEventTime().isEmpty() && !response.getEventTimeApplied()) {
       throw DecodeOptions.unsupportedByServer("--event-time");
     }
-    undecodableRecordCount += response.getUndecodableOmittedCount();
-    if (missingEventTimeCount == 0) {
-      missingEventTimeExample = response.getWithoutEventTimeExample();
+    if (request.getWhereCount() > 0 && !response.hasCounts()) {
+      throw DecodeOptions.unsupportedByServer("--where");
     }
-    missingEventTimeCount += response.getWithoutEventTimeCount();
+    tally.add(request, response);
     try {
       for (ExportChunk chunk : response.getChunksList()) {
         deliver(chunk);

@@ -1,5 +1,6 @@
 package io.whence.cli.export;
 
+import io.whence.v1.FieldFilter;
 import com.google.protobuf.ByteString;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.DisplayText;
@@ -29,8 +30,15 @@ final class FilterOptions {
       names = "--contains",
       paramLabel = "TEXT",
       description =
-          "Only records whose value contains this text. With --decode, searches the JSON.")
+          "Only records whose value contains this text. The spacing and escapes of JSON are ignored. With --decode, searches the decoded JSON.")
   private @Nullable String contains;
+
+  @Option(
+      names = "--where",
+      paramLabel = "/POINTER=VALUE",
+      description =
+          "Only records whose JSON or decoded value has this field, such as /customer/id=42. Repeat it to require several.")
+  private List<String> fields = List.of();
 
   @Option(
       names = "--header",
@@ -38,12 +46,23 @@ final class FilterOptions {
       description = "Only records with this header. Repeat it to require several.")
   private List<String> headers = List.of();
 
+  @Option(
+      names = "--header-format",
+      paramLabel = "[NAME=]TYPE",
+      description =
+          "Type of the --header values, as for --key-format. With NAME, applies to that header only. Repeatable.")
+  private List<String> headerFormats = List.of();
+
   boolean hasKey() {
     return key != null;
   }
 
   boolean hasKeyOrValueFilter() {
-    return key != null || contains != null;
+    return key != null || hasValueFilter();
+  }
+
+  private boolean hasValueFilter() {
+    return contains != null || !fields.isEmpty();
   }
 
   /** Returns a request with only the filters set. */
@@ -54,17 +73,21 @@ final class FilterOptions {
             .setKeepRawKeys(decoding.keepsRawKeys());
     Optional.ofNullable(key).map(this::parseKey).ifPresent(request::setKey);
     Optional.ofNullable(contains).map(ByteString::copyFromUtf8).ifPresent(request::setContains);
-    for (String header : headers) {
-      String[] parts = header.split("=", 2);
-      if (parts[0].isEmpty()) {
-        throw new BadInputException("--header", "--header '" + header + "': expected NAME=VALUE");
-      }
-      RecordHeader.Builder headerFilter = request.addHeadersBuilder().setKey(parts[0]);
-      if (parts.length == 2) {
-        headerFilter.setValue(ByteString.copyFromUtf8(parts[1]));
-      }
+    fields.stream().map(FilterOptions::parseField).forEach(request::addWhere);
+    return request.addAllHeaders(headerFilters().filters());
+  }
+
+  private HeaderFilters headerFilters() {
+    return new HeaderFilters(headers, headerFormats);
+  }
+
+  private static FieldFilter parseField(String text) {
+    String[] parts = text.split("=", 2);
+    if (parts.length < 2 || !(parts[0].isEmpty() || parts[0].startsWith("/"))) {
+      throw new BadInputException(
+          "--where", "--where '" + text + "': expected /POINTER=VALUE, such as /customer/id=42");
     }
-    return request;
+    return FieldFilter.newBuilder().setPointer(parts[0]).setValue(parts[1]).build();
   }
 
   private ByteString parseKey(String text) {
@@ -78,16 +101,21 @@ final class FilterOptions {
     }
   }
 
-  /** Returns a hint if the record's encoding prevents it from matching --key or --contains. */
+  /** Returns a hint if the record's encoding prevents it from matching a filter. */
   Optional<String> encodingMismatchHint(ReadRecord record) {
-    Optional<String> hint = key != null && record.hasKey() ? keyMismatch(record) : Optional.empty();
-    if (hint.isPresent() || contains == null || !record.getDecodedValue().getJson().isEmpty()) {
-      return hint;
+    return (key != null && record.hasKey() ? keyMismatch(record) : Optional.<String>empty())
+        .or(() -> hasValueFilter() ? valueMismatch(record) : Optional.empty())
+        .or(() -> headerFilters().mismatchHint(record));
+  }
+
+  private Optional<String> valueMismatch(ReadRecord record) {
+    if (!record.getDecodedValue().getJson().isEmpty()) {
+      return Optional.empty();
     }
     if (!decoding.decodes() && hasSchema(record, record.getValue(), "__value_schema_id")) {
       return Optional.of("the values have a schema ID; add --decode to search their JSON");
     }
-    return ByteFormat.isText(record.getValue())
+    return contains == null || ByteFormat.isText(record.getValue())
         ? Optional.empty()
         : Optional.of("the values are binary, and --contains searches their bytes for UTF-8 text");
   }
@@ -107,11 +135,7 @@ final class FilterOptions {
     if (text) {
       return Optional.of("the keys are text; omit --key-format");
     }
-    ByteFormat likelyFormat =
-        List.of(ByteFormat.LONG, ByteFormat.INT, ByteFormat.UUID, ByteFormat.HEX).stream()
-            .filter(format -> format.canFormat(bytes))
-            .findFirst()
-            .orElseThrow();
+    ByteFormat likelyFormat = ByteFormat.likelyFor(bytes);
     return Optional.of(
         "the keys are binary; use --key-format %s, such as %s%s"
             .formatted(

@@ -1,5 +1,6 @@
 package io.whence.cli.export;
 
+import io.whence.v1.RecordHeader;
 import com.google.protobuf.ByteString;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.IsolationOption;
@@ -67,6 +68,9 @@ public final class ReadCommand implements Callable<Integer> {
   @Option(names = "--base64", description = RecordStyle.BASE64_HELP)
   private boolean base64;
 
+  @Option(names = "--headers", description = "In the table, also list each record's headers.")
+  private boolean listsHeaders;
+
   private final OutputStream out;
 
   public ReadCommand() {
@@ -81,6 +85,9 @@ public final class ReadCommand implements Callable<Integer> {
   public Integer call() {
     TimeDisplay times = zone.display();
     ReadRequest request = request();
+    if (listsHeaders && (output.json() || !output.isTable())) {
+      output.warn("--headers has no effect, because it applies only to the table");
+    }
     decoding.warnIfKeyFormatUnused(
         base64 || output.json() || output.format() == Format.raw, output);
     try (Client client = decoding.connect(server, false)) {
@@ -191,13 +198,44 @@ public final class ReadCommand implements Callable<Integer> {
     }
     columns.addAll(
         List.of(TextTable.left("key"), TextTable.left("value"), TextTable.right("headers")));
+    boolean hasOrigins = response.getRecordsList().stream().anyMatch(record -> HeaderText.origin(record).isPresent());
+    if (hasOrigins) {
+      columns.add(TextTable.left("original record"));
+    }
     TextTable records = new TextTable(columns.toArray(TextTable.Column[]::new));
     DecodeFailures failures = new DecodeFailures();
     for (ReadRecord record : response.getRecordsList()) {
       failures.add(target.topic(), target.partition(), record);
-      records.add(row(record, hasEventTimes, times));
+      List<Object> cells = row(record, hasEventTimes, times);
+      if (hasOrigins) {
+        cells.add(HeaderText.origin(record).map(text -> shortened(text, MAX_VALUE_WIDTH)).orElse(Cells.none()));
+      }
+      records.add(cells.toArray());
     }
     output.table(records);
+    if (listsHeaders) {
+      printHeaders(response, times);
+    }
+    printPosition(response);
+    failures.report(output);
+  }
+
+  private void printHeaders(ReadResponse response, TimeDisplay times) {
+    TextTable headers = new TextTable(TextTable.right("offset"), TextTable.left("header"), TextTable.left("value"));
+    RecordStyle style = new RecordStyle(ByteFormat.TEXT, base64, false);
+    for (ReadRecord record : response.getRecordsList()) {
+      for (RecordHeader header : record.getHeadersList()) {
+        headers.add(
+            record.getInfo().getOffset(),
+            shortened(header.getKey(), MAX_VALUE_WIDTH),
+            header.hasValue() ? shortened(HeaderText.value(header, style, times), MAX_VALUE_WIDTH) : Cells.none());
+      }
+    }
+    output.line("");
+    output.table(headers);
+  }
+
+  private void printPosition(ReadResponse response) {
     output.line("");
     output.line(
         "  log [%s, %s), next offset %s"
@@ -205,13 +243,12 @@ public final class ReadCommand implements Callable<Integer> {
                 response.getBounds().getLogStartOffset(),
                 response.getBounds().getEndOffset(),
                 response.getNextOffset()));
-    if (hasEventTimes) {
+    if (!response.getEventTime().isEmpty()) {
       output.line("  event time: " + DisplayText.printable(response.getEventTime()));
     }
-    failures.report(output);
   }
 
-  private Object[] row(ReadRecord record, boolean hasEventTimes, TimeDisplay times) {
+  private List<Object> row(ReadRecord record, boolean hasEventTimes, TimeDisplay times) {
     RecordStyle style = new RecordStyle(decoding.keyFormat(), base64, false);
     ByteString key = record.getKey();
     ByteString value = record.getValue();
@@ -230,7 +267,7 @@ public final class ReadCommand implements Callable<Integer> {
             ? contents(value, style.of(value), record.getDecodedValue(), MAX_VALUE_WIDTH)
             : Cells.none());
     cells.add(record.getHeadersCount() == 0 ? "" : record.getHeadersCount());
-    return cells.toArray();
+    return cells;
   }
 
   private Cell contents(ByteString bytes, ByteFormat encoding, DecodedData decoded, int maxWidth) {
@@ -241,6 +278,10 @@ public final class ReadCommand implements Callable<Integer> {
               ? Plurals.count(bytes.size(), "byte") + " (binary)"
               : encoding.format(bytes);
     }
+    return shortened(text, maxWidth);
+  }
+
+  private static Cell shortened(String text, int maxWidth) {
     return new Cell(DisplayText.truncate(DisplayText.printable(text), maxWidth), TextStyle.PLAIN);
   }
 }

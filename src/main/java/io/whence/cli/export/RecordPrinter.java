@@ -60,7 +60,8 @@ final class RecordPrinter implements RecordSink, Flushable {
       TimeDisplay csvTimes,
       OutputOptions output)
       throws IOException {
-    this.out = new BufferedOutputStream(target, 64 << 10);
+    OutputStream buffered = new BufferedOutputStream(target, 64 << 10);
+    this.out = format == Format.jsonl && output.isTerminal() ? new TerminalJsonLines(buffered) : buffered;
     this.jsonGenerator = JSON_FACTORY.createGenerator(out).setRootValueSeparator(null);
     this.format = format;
     this.decodingEnabled = decoding.decodes();
@@ -113,8 +114,8 @@ final class RecordPrinter implements RecordSink, Flushable {
         jsonGenerator.writeStringField("eventTimeError", record.getEventTimeProblem());
       }
     }
-    writeData("key", record.hasKey(), record.getKey(), record.getDecodedKey());
-    writeData("value", record.hasValue(), record.getValue(), record.getDecodedValue());
+    writeData("key", record, record.hasKey(), record.getKey(), record.getDecodedKey());
+    writeData("value", record, record.hasValue(), record.getValue(), record.getDecodedValue());
     jsonGenerator.writeFieldName("headers");
     writeHeaders(jsonGenerator, record);
     jsonGenerator.writeEndObject();
@@ -132,7 +133,7 @@ final class RecordPrinter implements RecordSink, Flushable {
     }
   }
 
-  private void writeData(String name, boolean present, ByteString bytes, DecodedData data)
+  private void writeData(String name, ReadRecord record, boolean present, ByteString bytes, DecodedData data)
       throws IOException {
     jsonGenerator.writeFieldName(name);
     if (isDecoded(data)) {
@@ -151,6 +152,9 @@ final class RecordPrinter implements RecordSink, Flushable {
           name.equals("key") ? "keySchemaId" : "valueSchemaId", data.getSchemaId());
     } else if (!data.getSchemaGuid().isEmpty()) {
       jsonGenerator.writeStringField(name + "SchemaGuid", data.getSchemaGuid());
+    }
+    if (isDecoded(data)) {
+      FramingFields.write(jsonGenerator, name, record);
     }
     if (!data.getError().isEmpty()) {
       jsonGenerator.writeStringField(name + "Error", data.getError());

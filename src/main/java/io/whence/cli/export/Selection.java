@@ -254,18 +254,30 @@ final class Selection {
         + "; retry after it ends, or use --isolation-level read_uncommitted instead";
   }
 
-  /**
-   * Reports that no record matches. Adds a hint if the encoding of the keys or values prevents the
-   * filters from matching.
-   */
   void reportNoMatch(Client client, ExportRecordsRequest request, List<ExportRange> ranges)
       throws IOException, InterruptedException {
     output().warn("no records match");
-    if (filters.hasKeyOrValueFilter()) {
+    explainNoMatch(client, request, ranges);
+  }
+
+  /**
+   * Reports that the reader found no record. Adds a hint if the encoding of the keys, values or
+   * headers prevents the filters from matching.
+   */
+  void reportNoMatch(
+      Client client, ExportRecordsRequest request, List<ExportRange> ranges, ExportReader reader)
+      throws IOException, InterruptedException {
+    reader.tally().reportNoMatch(request, output());
+    explainNoMatch(client, request, ranges);
+  }
+
+  private void explainNoMatch(Client client, ExportRecordsRequest request, List<ExportRange> ranges)
+      throws IOException, InterruptedException {
+    if (filters.hasKeyOrValueFilter() || request.getHeadersCount() > 0) {
       List<String> hints = new ArrayList<>();
       scan(
           client,
-          request.toBuilder().clearKey().clearContains().clearHeaders().build(),
+          withoutFilters(request).build(),
           ranges,
           (range, record) -> filters.encodingMismatchHint(record).ifPresent(hints::add),
           SAMPLE_RECORDS);
@@ -274,6 +286,10 @@ final class Selection {
     if (!request.getEventTime().isEmpty() && request.hasToMs()) {
       reportSampledEventTimes(client, request, ranges);
     }
+  }
+
+  private static ExportRecordsRequest.Builder withoutFilters(ExportRecordsRequest request) {
+    return request.toBuilder().clearKey().clearContains().clearWhere().clearHeaders();
   }
 
   /**
@@ -285,10 +301,7 @@ final class Selection {
     LongSummaryStatistics timesMs = new LongSummaryStatistics();
     scan(
         client,
-        request.toBuilder()
-            .clearKey()
-            .clearContains()
-            .clearHeaders()
+        withoutFilters(request)
             .clearFromMs()
             .clearToMs()
             .build(),

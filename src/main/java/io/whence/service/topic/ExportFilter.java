@@ -3,6 +3,12 @@ package io.whence.service.topic;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.List;
+import io.whence.v1.ExportCounts;
+import io.whence.model.NumericHeaders;
+import io.whence.model.ReadErrors;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
@@ -30,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class ExportFilter {
   private static final int MAX_SUBSTRING_BYTES = 1024;
   private static final int MAX_HEADERS = 16;
+  private static final int MAX_FIELDS = 16;
 
   private final ExportRecordsRequest request;
   private final RecordMapper mapper;
@@ -37,12 +44,11 @@ final class ExportFilter {
   private final byte[] key;
   private final Object parsedKey;
 
-  /**
-   * The bytes to search for, decoded as Latin-1. Latin-1 maps each byte to one character, so
-   * searching for this string is equivalent to searching for the bytes.
-   */
-  private final String substring;
+  private final TextSearch textSearch;
+  private final List<FieldMatcher> fields;
 
+  private final ExportCounts.Builder counts = ExportCounts.newBuilder();
+  private final long[] withFieldCounts;
   private long undecodableOmittedCount;
   private long withoutEventTimeCount;
   private String withoutEventTimeExample = "";
@@ -53,7 +59,9 @@ final class ExportFilter {
     this.eventTimes = eventTimes;
     key = request.getKey().toByteArray();
     parsedKey = mapper.decodes() ? parseKey(request.getKey().toStringUtf8()) : "";
-    substring = request.getContains().toString(ISO_8859_1);
+    textSearch = new TextSearch(request.getContains().toByteArray());
+    fields = request.getWhereList().stream().map(FieldMatcher::new).toList();
+    withFieldCounts = new long[fields.size()];
   }
 
   static void validate(ExportRecordsRequest request) {
@@ -72,6 +80,13 @@ final class ExportFilter {
       throw BadRequests.invalid(
           FieldPath.of("headers"), request.getHeadersCount(), "specify at most " + MAX_HEADERS);
     }
+    if (request.getWhereCount() > MAX_FIELDS) {
+      throw BadRequests.invalid(
+          FieldPath.of("where"), request.getWhereCount(), "specify at most " + MAX_FIELDS);
+    }
+    for (int i = 0; i < request.getWhereCount(); i++) {
+      FieldMatcher.validate(request.getWhere(i), FieldPath.of("where", i));
+    }
   }
 
   /** Returns whether {@link #match} can block on the Schema Registry. */
@@ -80,18 +95,20 @@ final class ExportFilter {
   }
 
   /**
-   * Sets the response fields that report which filter options were applied. Also reports how many
-   * records could not be decoded or had no event time, and resets these counts for the next
-   * response.
+   * Sets the response fields that confirm the request's options and count the examined records,
+   * and resets the counts for the next response.
    */
   void report(ExportRecordsResponse.Builder response) {
     response
+        .setCounts(counts.addAllWithField(Arrays.stream(withFieldCounts).boxed().toList()).build())
         .setDecoded(mapper.decodes())
         .setHeadersFiltered(request.getHeadersCount() > 0)
         .setUndecodableOmittedCount(undecodableOmittedCount)
         .setEventTimeApplied(eventTimes.isEnabled())
         .setWithoutEventTimeCount(withoutEventTimeCount)
         .setWithoutEventTimeExample(withoutEventTimeExample);
+    counts.clear();
+    Arrays.fill(withFieldCounts, 0);
     undecodableOmittedCount = 0;
     withoutEventTimeCount = 0;
     withoutEventTimeExample = "";
@@ -99,10 +116,21 @@ final class ExportFilter {
 
   /** Returns the record as a protobuf message, or null if the record does not match the filters. */
   @Nullable ReadRecord match(int rangeIndex, StoredRecord record) {
-    if (!hasHeaders(record)) {
+    ExportRange range = request.getRanges(rangeIndex);
+    counts.setExamined(counts.getExamined() + 1);
+    try {
+      return match(range, record);
+    } catch (WhenceException e) {
+      throw ReadErrors.in(new TopicPartition(range.getTopic(), range.getPartition()), e);
+    }
+  }
+
+  private @Nullable ReadRecord match(ExportRange range, StoredRecord record) {
+    // An event time can require decoding, so it is only read if the headers match.
+    boolean hasHeaders = hasHeaders(record);
+    if (!hasHeaders && eventTimes.isEnabled()) {
       return null;
     }
-    ExportRange range = request.getRanges(rangeIndex);
     Optional<EventTime> eventTime = eventTimes.of(range.getTopic(), record);
     boolean inWindow =
         isInWindow(
@@ -112,6 +140,9 @@ final class ExportFilter {
     EventTime.Unusable problem =
         eventTime.orElse(null) instanceof EventTime.Unusable unusable ? unusable : null;
     if (!inWindow && problem == null) {
+      counts.setOutsideWindow(counts.getOutsideWindow() + 1);
+      return null;
+    } else if (!hasHeaders) {
       return null;
     }
     Optional<Decoded> decodedKey = mapper.key(record);
@@ -120,23 +151,43 @@ final class ExportFilter {
       return null;
     }
     Optional<Decoded> decodedValue = mapper.value(record);
-    if (request.hasContains()) {
-      byte[] text = decodedValue.map(Decoded::json).orElse(record.value());
-      if (text == null || !new String(text, ISO_8859_1).contains(substring)) {
-        countIfUndecodable(decodedValue);
-        return null;
-      }
+    if (!matchesValue(record, decodedValue)) {
+      countIfUndecodable(decodedValue);
+      return null;
     }
     if (problem != null && withoutEventTimeCount++ == 0) {
-      withoutEventTimeExample =
-          "%s partition %s offset %s: %s"
-              .formatted(
-                  range.getTopic(),
-                  range.getPartition(),
-                  record.stamp().offset(),
-                  problem.description());
+      withoutEventTimeExample = describe(range, record) + ": " + problem.description();
     }
     return inWindow ? RecordMapper.message(record, decodedKey, decodedValue, eventTime) : null;
+  }
+
+  private static String describe(ExportRange range, StoredRecord record) {
+    return "%s partition %s offset %s".formatted(range.getTopic(), range.getPartition(), record.stamp().offset());
+  }
+
+  private boolean matchesValue(StoredRecord record, Optional<Decoded> decoded) {
+    byte[] text = decoded.map(Decoded::json).orElse(record.value());
+    if (request.hasContains() && (text == null || !textSearch.isIn(text))) {
+      return false;
+    }
+    return fields.isEmpty() || (text != null && hasFields(text, decoded.isPresent()));
+  }
+
+  private boolean hasFields(byte[] value, boolean hasSchema) {
+    Optional<List<FieldMatcher.Result>> results = FieldMatcher.testAll(fields, value);
+    if (results.isEmpty()) {
+      // A value that has a schema is counted as undecodable instead.
+      counts.setNotJson(counts.getNotJson() + (hasSchema ? 0 : 1));
+      return false;
+    }
+    counts.setJson(counts.getJson() + 1);
+    boolean allEqual = true;
+    for (int i = 0; i < fields.size(); i++) {
+      FieldMatcher.Result result = results.get().get(i);
+      withFieldCounts[i] += result == FieldMatcher.Result.ABSENT ? 0 : 1;
+      allEqual &= result == FieldMatcher.Result.EQUAL;
+    }
+    return allEqual;
   }
 
   private void countIfUndecodable(Optional<Decoded> decoded) {
@@ -163,9 +214,16 @@ final class ExportFilter {
   }
 
   private static boolean matches(SourceRecord.Header header, RecordHeader expected) {
-    return header.key().equals(expected.getKey())
-        && (!expected.hasValue()
-            || Arrays.equals(header.value(), expected.getValue().toByteArray()));
+    if (!header.key().equals(expected.getKey())) {
+      return false;
+    }
+    byte[] value = header.value();
+    if (!expected.hasValue() || Arrays.equals(value, expected.getValue().toByteArray())) {
+      return true;
+    }
+    return value != null
+        && NumericHeaders.read(header.key(), value).stream()
+            .anyMatch(number -> Long.toString(number).equals(expected.getValue().toStringUtf8()));
   }
 
   private boolean matchesDecodedKey(Optional<Decoded> decoded) {
@@ -174,32 +232,16 @@ final class ExportFilter {
         .filter(
             json ->
                 Arrays.equals(json, key)
-                    || comparable(JsonParser.parseString(new String(json, UTF_8)))
+                    || JsonValues.comparable(JsonParser.parseString(new String(json, UTF_8)))
                         .equals(parsedKey))
         .isPresent();
   }
 
   private static Object parseKey(String text) {
     try {
-      return text.matches("(?s)\\s*[{\\[].*") ? comparable(JsonParser.parseString(text)) : text;
+      return text.matches("(?s)\\s*[{\\[].*") ? JsonValues.comparable(JsonParser.parseString(text)) : text;
     } catch (JsonParseException e) {
       return text;
     }
-  }
-
-  /**
-   * Converts JSON to a value whose equality ignores the order of fields. Numbers are compared as
-   * text, because Gson would round them to doubles, and because Protobuf's JSON mapping writes
-   * 64-bit integers as strings.
-   */
-  private static Object comparable(JsonElement json) {
-    if (json.isJsonObject()) {
-      Map<String, Object> fields = new HashMap<>();
-      json.getAsJsonObject().asMap().forEach((name, value) -> fields.put(name, comparable(value)));
-      return fields;
-    } else if (json.isJsonArray()) {
-      return json.getAsJsonArray().asList().stream().map(ExportFilter::comparable).toList();
-    }
-    return json.isJsonNull() ? json : json.getAsString();
   }
 }

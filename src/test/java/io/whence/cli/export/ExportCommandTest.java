@@ -131,6 +131,9 @@ class ExportCommandTest {
     request.clearDecode().addHeadersBuilder().setKey("trace");
     assertThatThrownBy(() -> readWithFailures(Status.UNAVAILABLE, request.build()))
         .hasMessageContaining("too old for --header");
+    request.clearHeaders().addWhereBuilder().setPointer("/a");
+    assertThatThrownBy(() -> readWithFailures(Status.UNAVAILABLE, request.build()))
+        .hasMessageContaining("too old for --where");
   }
 
   @ParameterizedTest
@@ -197,12 +200,16 @@ class ExportCommandTest {
           public void exportRecords(
               ExportRecordsRequest request, StreamObserver<ExportRecordsResponse> responses) {
             long offset = request.getRanges(0).getStartOffset();
+            if (offset > 0 && request.getRanges(0).getLastLeaderEpoch() != offset + 6) {
+              responses.onError(Status.INTERNAL.withDescription("the epoch was lost").asException());
+              return;
+            }
             responses.onNext(
                 ExportRecordsResponse.newBuilder()
                     .addChunks(
                         ExportChunk.newBuilder()
                             .addRecords(record(offset, 0))
-                            .setNextOffset(offset + 1))
+                            .setNextOffset(offset + 1).setLastLeaderEpoch((int) offset + 7))
                     .build());
             responses.onError(failure.asException());
           }
