@@ -129,7 +129,11 @@ final class ExportReader {
     }
   }
 
-  private void receive(ExportRecordsRequest request, ExportRecordsResponse response) {
+  /** Throws if the server is too old for a field of the request, and has ignored it. */
+  private static void requireApplied(ExportRecordsRequest request, ExportRecordsResponse response) {
+    if (request.hasDecodeSettings() && !response.getDecodeSettingsApplied()) {
+      throw DecodeOptions.unsupportedByServer(request.getDecodeSettings());
+    }
     if (request.getDecode() && !response.getDecoded()) {
       throw DecodeOptions.unsupportedByServer("--decode");
     }
@@ -142,6 +146,10 @@ final class ExportReader {
     if (request.getWhereCount() > 0 && !response.hasCounts()) {
       throw DecodeOptions.unsupportedByServer("--where");
     }
+  }
+
+  private void receive(ExportRecordsRequest request, ExportRecordsResponse response) {
+    requireApplied(request, response);
     tally.add(request, response);
     try {
       for (ExportChunk chunk : response.getChunksList()) {

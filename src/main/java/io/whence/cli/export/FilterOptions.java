@@ -71,6 +71,7 @@ final class FilterOptions {
         ExportRecordsRequest.newBuilder()
             .setDecode(decoding.decodes())
             .setKeepRawKeys(decoding.keepsRawKeys());
+    decoding.settings().ifPresent(request::setDecodeSettings);
     Optional.ofNullable(key).map(this::parseKey).ifPresent(request::setKey);
     Optional.ofNullable(contains).map(ByteString::copyFromUtf8).ifPresent(request::setContains);
     fields.stream().map(FilterOptions::parseField).forEach(request::addWhere);

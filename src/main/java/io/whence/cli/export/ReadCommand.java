@@ -125,6 +125,7 @@ public final class ReadCommand implements Callable<Integer> {
             .setMaxRecords(max)
             .setDecode(decoding.decodes())
             .setKeepRawKeys(decoding.keepsRawKeys());
+    decoding.settings().ifPresent(request::setDecodeSettings);
     if (offset != null) {
       request.setOffset(offset);
     }
@@ -136,6 +137,9 @@ public final class ReadCommand implements Callable<Integer> {
 
   private static ReadResponse read(Client client, ReadRequest request) {
     ReadResponse response = client.log(log -> log.read(request));
+    if (request.hasDecodeSettings() && !response.getDecodeSettingsApplied()) {
+      throw DecodeOptions.unsupportedByServer(request.getDecodeSettings());
+    }
     if (request.getDecode() && !response.getDecoded()) {
       throw DecodeOptions.unsupportedByServer("--decode");
     }
@@ -203,7 +207,7 @@ public final class ReadCommand implements Callable<Integer> {
       columns.add(TextTable.left("original record"));
     }
     TextTable records = new TextTable(columns.toArray(TextTable.Column[]::new));
-    DecodeFailures failures = new DecodeFailures();
+    DecodeFailures failures = new DecodeFailures(decoding);
     for (ReadRecord record : response.getRecordsList()) {
       failures.add(target.topic(), target.partition(), record);
       List<Object> cells = row(record, hasEventTimes, times);

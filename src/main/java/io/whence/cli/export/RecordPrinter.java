@@ -40,7 +40,7 @@ final class RecordPrinter implements RecordSink, Flushable {
   private static final JsonFactory JSON_FACTORY =
       JsonFactory.builder().disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM).build();
 
-  private final DecodeFailures failures = new DecodeFailures();
+  private final DecodeFailures failures;
   private final OutputStream out;
   private final JsonGenerator jsonGenerator;
   private final Format format;
@@ -64,6 +64,7 @@ final class RecordPrinter implements RecordSink, Flushable {
     this.out = format == Format.jsonl && output.isTerminal() ? new TerminalJsonLines(buffered) : buffered;
     this.jsonGenerator = JSON_FACTORY.createGenerator(out).setRootValueSeparator(null);
     this.format = format;
+    this.failures = new DecodeFailures(decoding);
     this.decodingEnabled = decoding.decodes();
     this.style =
         new RecordStyle(decoding.keyFormat(), base64, format == Format.jsonl && !decodingEnabled);

@@ -102,6 +102,7 @@ final class ExportFilter {
     response
         .setCounts(counts.addAllWithField(Arrays.stream(withFieldCounts).boxed().toList()).build())
         .setDecoded(mapper.decodes())
+        .setDecodeSettingsApplied(request.hasDecodeSettings())
         .setHeadersFiltered(request.getHeadersCount() > 0)
         .setUndecodableOmittedCount(undecodableOmittedCount)
         .setEventTimeApplied(eventTimes.isEnabled())
@@ -145,12 +146,12 @@ final class ExportFilter {
     } else if (!hasHeaders) {
       return null;
     }
-    Optional<Decoded> decodedKey = mapper.key(record);
+    Optional<Decoded> decodedKey = mapper.key(range.getTopic(), record);
     if (request.hasKey() && !Arrays.equals(record.key(), key) && !matchesDecodedKey(decodedKey)) {
       countIfUndecodable(decodedKey);
       return null;
     }
-    Optional<Decoded> decodedValue = mapper.value(record);
+    Optional<Decoded> decodedValue = mapper.value(range.getTopic(), record);
     if (!matchesValue(record, decodedValue)) {
       countIfUndecodable(decodedValue);
       return null;

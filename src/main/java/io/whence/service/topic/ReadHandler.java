@@ -34,24 +34,18 @@ public final class ReadHandler {
   private ReadHandler() {}
 
   public static ReadResponse read(ReadRequest request, CallScope scope) {
-    if (request.getTopic().isEmpty()) {
-      throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
-    }
-    QueryChecks.requirePartition(request.getPartition(), FieldPath.of("partition"));
-    QueryChecks.requireOffset(request.getOffset(), FieldPath.of("offset"));
     int maxRecords = request.hasMaxRecords() ? request.getMaxRecords() : DEFAULT_RECORDS;
-    QueryChecks.requirePositiveAtMost(MAX_RECORDS, maxRecords, FieldPath.of("max_records"));
     int maxBytes = request.hasMaxBytes() ? request.getMaxBytes() : DEFAULT_BYTES;
-    QueryChecks.requirePositiveAtMost(MAX_BYTES, maxBytes, FieldPath.of("max_bytes"));
+    validate(request, maxRecords, maxBytes);
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     LogSource source = scope.source(request.getSource());
     TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
     Optional<TopicId> topicId = source.topic(request.getTopic()).topicId();
     RecordMapper mapper =
-        RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), source, scope);
+        RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), request.getDecodeSettings(), source, scope);
     EventTimes eventTimes =
-        new EventTimes(request.getEventTime(), List.of(partition.topic()), source, scope);
+        new EventTimes(request.getEventTime(), List.of(partition.topic()), source, scope, mapper.decoder());
     ReadYourWrites.awaitCatchUp(
             source, partition.topic(), List.of(partition.partition()), scope.cancellation())
         .requireCaughtUp(partition);
@@ -67,10 +61,20 @@ public final class ReadHandler {
               topicId,
               () -> source.read(log, range, scope.cancellation()));
       audit(source, range, records.size(), scope);
-      return response(records, bounds, mapper, eventTimes, range, scope);
+      return response(records, bounds, mapper, eventTimes, range, scope).setDecodeSettingsApplied(request.hasDecodeSettings()).build();
     } catch (WhenceException e) {
       throw ReadErrors.in(partition, e);
     }
+  }
+
+  private static void validate(ReadRequest request, int maxRecords, int maxBytes) {
+    if (request.getTopic().isEmpty()) {
+      throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
+    }
+    QueryChecks.requirePartition(request.getPartition(), FieldPath.of("partition"));
+    QueryChecks.requireOffset(request.getOffset(), FieldPath.of("offset"));
+    QueryChecks.requirePositiveAtMost(MAX_RECORDS, maxRecords, FieldPath.of("max_records"));
+    QueryChecks.requirePositiveAtMost(MAX_BYTES, maxBytes, FieldPath.of("max_bytes"));
   }
 
   private static void audit(LogSource source, ReadRange range, int records, CallScope scope) {
@@ -114,7 +118,7 @@ public final class ReadHandler {
     return offset;
   }
 
-  private static ReadResponse response(
+  private static ReadResponse.Builder response(
       List<StoredRecord> records,
       LogBounds bounds,
       RecordMapper mapper,
@@ -133,13 +137,13 @@ public final class ReadHandler {
       scope.cancellation().check();
       ReadRecord record =
           RecordMapper.message(
-              stored, mapper.key(stored), mapper.value(stored), eventTimes.of(topic, stored));
+              stored, mapper.key(topic, stored), mapper.value(topic, stored), eventTimes.of(topic, stored));
       bytes += record.getSerializedSize();
       if (mapper.decodes() && bytes > range.maxBytes() && response.getRecordsCount() > 0) {
         break;
       }
       response.addRecords(record).setNextOffset(stored.stamp().offset() + 1);
     }
-    return response.build();
+    return response;
   }
 }

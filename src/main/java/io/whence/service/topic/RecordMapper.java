@@ -1,5 +1,7 @@
 package io.whence.service.topic;
 
+import com.google.protobuf.ByteString;
+import io.whence.v1.DecodeSettings;
 import com.google.protobuf.UnsafeByteOperations;
 import io.whence.decode.Decoded;
 import io.whence.decode.EventTime;
@@ -34,12 +36,12 @@ final class RecordMapper {
     this.keepRawKeys = keepRawKeys;
   }
 
-  static RecordMapper of(boolean decode, boolean keepRawKeys, LogSource source, CallScope scope) {
+  static RecordMapper of(boolean decode, boolean keepRawKeys, DecodeSettings settings, LogSource source, CallScope scope) {
     if (keepRawKeys && !decode) {
       throw BadRequests.invalid(FieldPath.of("keep_raw_keys"), true, "requires decode");
     }
-    return new RecordMapper(
-        decode ? scope.decoder(source).orElseThrow(() -> noRegistry(source)) : null, keepRawKeys);
+    Optional<RecordDecoder> decoder = RequestDecoder.of(decode, settings, decode ? scope.decoder(source) : Optional.empty());
+    return new RecordMapper(decode ? decoder.orElseThrow(() -> noRegistry(source)) : null, keepRawKeys);
   }
 
   private static WhenceException noRegistry(LogSource source) {
@@ -63,16 +65,20 @@ final class RecordMapper {
     return decoder != null;
   }
 
-  Optional<Decoded> key(StoredRecord record) {
-    return decoder == null || keepRawKeys
-        ? Optional.empty()
-        : decoder.decodeKey(record.key(), record.headers());
+  Optional<RecordDecoder> decoder() {
+    return Optional.ofNullable(decoder);
   }
 
-  Optional<Decoded> value(StoredRecord record) {
+  Optional<Decoded> key(String topic, StoredRecord record) {
+    return decoder == null || keepRawKeys
+        ? Optional.empty()
+        : decoder.decodeKey(topic, record.key(), record.headers());
+  }
+
+  Optional<Decoded> value(String topic, StoredRecord record) {
     return decoder == null
         ? Optional.empty()
-        : decoder.decodeValue(record.value(), record.headers());
+        : decoder.decodeValue(topic, record.value(), record.headers());
   }
 
   /**
@@ -96,8 +102,8 @@ final class RecordMapper {
     for (SourceRecord.Header header : stored.headers()) {
       record.addHeaders(header(header));
     }
-    decodedKey.map(RecordMapper::data).ifPresent(record::setDecodedKey);
-    decodedValue.map(RecordMapper::data).ifPresent(record::setDecodedValue);
+    decodedKey.ifPresent(decoded -> record.setDecodedKey(data(decoded, record.getKey())));
+    decodedValue.ifPresent(decoded -> record.setDecodedValue(data(decoded, record.getValue())));
     if (eventTime.orElse(null) instanceof EventTime.Unusable problem) {
       record.setEventTimeProblem(problem.description());
     } else if (eventTime.isPresent()) {
@@ -106,9 +112,11 @@ final class RecordMapper {
     return record.build();
   }
 
-  private static DecodedData data(Decoded decoded) {
-    DecodedData.Builder data = DecodedData.newBuilder().setError(decoded.error());
+  private static DecodedData data(Decoded decoded, ByteString bytes) {
+    DecodedData.Builder data = DecodedData.newBuilder().setError(decoded.error()).setMessageType(decoded.messageType()).setPrefix(bytes.substring(0, decoded.prefixLength()));
     if (decoded.schema() instanceof SchemaId.Numeric id) {
+      data.setSchemaId(id.value());
+    } else if (decoded.schema() instanceof SchemaId.Apicurio id) {
       data.setSchemaId(id.value());
     } else if (decoded.schema() instanceof SchemaId.Guid id) {
       data.setSchemaGuid(id.value().toString());
