@@ -24,7 +24,8 @@ public final class NumericHeaders {
   /** Returns the header's number, unless it has another name or its producer wrote text. */
   public static OptionalLong read(String name, byte[] value) {
     // Retry topics use as few bytes as possible, so the length varies.
-    boolean binary = value.length > 0 && value.length <= Long.BYTES && value[0] >= -1 && value[0] < ' ';
+    boolean binary =
+        value.length > 0 && value.length <= Long.BYTES && value[0] >= -1 && value[0] < ' ';
     return binary && isNumeric(name)
         ? OptionalLong.of(new BigInteger(value).longValue())
         : OptionalLong.empty();

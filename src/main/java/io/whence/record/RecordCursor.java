@@ -197,11 +197,16 @@ public final class RecordCursor {
 
   /** Returns the number of headers, without decoding them. */
   public int headerCount() {
+    // A corrupt count can be huge, and is reported when the headers are decoded.
+    return Math.min(readHeaderCount(), in.remaining() / 2);
+  }
+
+  private int readHeaderCount() {
     seekToKey();
     skipNullable("key");
     skipNullable("value");
     int count = in.readVarint();
-    if (count < 0 || count > in.remaining()) {
+    if (count < 0) {
       throw new InvalidBatchException("expected a header count, found " + count);
     }
     return count;
@@ -209,7 +214,7 @@ public final class RecordCursor {
 
   /** Returns the headers, in order; unmodifiable. */
   public List<SourceRecord.Header> headers() {
-    int count = headerCount();
+    int count = readHeaderCount();
     List<SourceRecord.Header> headers = new ArrayList<>(Math.min(count, in.remaining() / 2));
     for (int i = 0; i < count; i++) {
       byte[] key = in.readBytes(in.readLength("header key"));

@@ -1,11 +1,11 @@
 package io.whence.cli.export;
 
-import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** A text representation of bytes. Integers are big-endian, as in Kafka's serializers. */
 enum ByteFormat {
@@ -35,7 +35,10 @@ enum ByteFormat {
 
   /** Returns the most likely format of binary data, judging by its length. */
   static ByteFormat likelyFor(ByteString bytes) {
-    return Stream.of(LONG, INT, UUID).filter(format -> format.canFormat(bytes)).findFirst().orElse(HEX);
+    return Stream.of(LONG, INT, UUID)
+        .filter(format -> format.canFormat(bytes))
+        .findFirst()
+        .orElse(HEX);
   }
 
   /**

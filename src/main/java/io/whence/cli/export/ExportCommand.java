@@ -74,7 +74,8 @@ public final class ExportCommand implements Callable<Integer> {
       ExportRecordsRequest request =
           selection.request(server.source(), isolation, plan.fromMs, plan.toMs);
       ExportReader reader = export(client, plan, request);
-      long records = Math.min(reader.records(), selection.limit()); // --merge reads beyond the limit.
+      long records =
+          Math.min(reader.records(), selection.limit()); // --merge reads beyond the limit.
       warn(summary(records, plan, isolation));
       PartitionSet blockedPartitions =
           merge || records < selection.limit()

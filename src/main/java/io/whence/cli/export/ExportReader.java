@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.Plurals;
 import io.whence.v1.ExportChunk;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;

@@ -68,7 +68,8 @@ final class ExportTally {
 
   /** Warns about records to which a filter could not be applied, or that had no event time. */
   void reportOmissions(ExportRecordsRequest request, OutputOptions output) {
-    oldServerWarnings.forEach(warning -> output.warn(warning + "; upgrade it, or use --bootstrap-server"));
+    oldServerWarnings.forEach(
+        warning -> output.warn(warning + "; upgrade it, or use --bootstrap-server"));
     if (undecodable > 0) {
       output.warn(
           "matches may be missing: "
@@ -76,7 +77,8 @@ final class ExportTally {
               + " could not be decoded; to see why, export with --decode and no filter");
     }
     if (notJson > 0) {
-      output.warn("--where skipped " + Plurals.count(notJson, "record") + " whose value is not JSON");
+      output.warn(
+          "--where skipped " + Plurals.count(notJson, "record") + " whose value is not JSON");
     }
     if (withoutEventTime > 0) {
       output.warn(
@@ -91,8 +93,12 @@ final class ExportTally {
   /** Reports an empty result, with the fields that exist in none of the tested records. */
   void reportNoMatch(ExportRecordsRequest request, OutputOptions output) {
     String outside =
-        outsideWindow == 0 ? "" : ", including " + Plurals.count(outsideWindow, "record") + " outside the time window";
-    output.warn("no records match" + (serverIsOld ? "" : "; examined " + Plurals.count(examined, "record") + outside));
+        outsideWindow == 0
+            ? ""
+            : ", including " + Plurals.count(outsideWindow, "record") + " outside the time window";
+    output.warn(
+        "no records match"
+            + (serverIsOld ? "" : "; examined " + Plurals.count(examined, "record") + outside));
     for (int i = 0; json > 0 && i < request.getWhereCount(); i++) {
       if (!foundFields.contains(i)) {
         output.warn(

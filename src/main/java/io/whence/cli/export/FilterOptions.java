@@ -1,13 +1,12 @@
 package io.whence.cli.export;
 
-import io.whence.v1.FieldFilter;
 import com.google.protobuf.ByteString;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ShellText;
 import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.FieldFilter;
 import io.whence.v1.ReadRecord;
-import io.whence.v1.RecordHeader;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

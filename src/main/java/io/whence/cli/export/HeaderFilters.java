@@ -26,7 +26,9 @@ final class HeaderFilters {
     headerFormats.forEach(this::addFormat);
     filters = headers.stream().map(this::parse).toList();
     for (String name : formats.keySet()) {
-      if (filters.stream().noneMatch(filter -> filter.hasValue() && (name.isEmpty() || filter.getKey().equals(name)))) {
+      if (filters.stream()
+          .noneMatch(
+              filter -> filter.hasValue() && (name.isEmpty() || filter.getKey().equals(name)))) {
         throw new BadInputException(
             "--header-format",
             "--header-format requires --header " + (name.isEmpty() ? "NAME" : name) + "=VALUE");
@@ -48,7 +50,8 @@ final class HeaderFilters {
                 () ->
                     new BadInputException(
                         "--header-format",
-                        "--header-format '%s': expected a type of %s".formatted(text, Arrays.toString(ByteFormat.values()))));
+                        "--header-format '%s': expected a type of %s"
+                            .formatted(text, Arrays.toString(ByteFormat.values()))));
     formats.put(text.substring(0, Math.max(0, separator)), format);
   }
 
@@ -67,7 +70,8 @@ final class HeaderFilters {
       return (parts.length == 2 ? filter.setValue(format.parse(parts[1])) : filter).build();
     } catch (IllegalArgumentException e) {
       throw new BadInputException(
-          "--header", "--header '%s': %s for --header-format %s".formatted(text, e.getMessage(), format));
+          "--header",
+          "--header '%s': %s for --header-format %s".formatted(text, e.getMessage(), format));
     }
   }
 
@@ -75,7 +79,11 @@ final class HeaderFilters {
   Optional<String> mismatchHint(ReadRecord record) {
     return record.getHeadersList().stream()
         .filter(RecordHeader::hasValue)
-        .filter(header -> filters.stream().anyMatch(filter -> filter.hasValue() && filter.getKey().equals(header.getKey())))
+        .filter(
+            header ->
+                filters.stream()
+                    .anyMatch(
+                        filter -> filter.hasValue() && filter.getKey().equals(header.getKey())))
         .flatMap(header -> mismatchHint(header).stream())
         .findFirst();
   }
@@ -84,7 +92,9 @@ final class HeaderFilters {
     ByteString value = header.getValue();
     ByteFormat format = formatOf(header.getKey());
     boolean text = ByteFormat.isText(value);
-    if (format == ByteFormat.TEXT ? text || HeaderText.number(header).isPresent() : format.canFormat(value) && !text) {
+    if (format == ByteFormat.TEXT
+        ? text || HeaderText.number(header).isPresent()
+        : format.canFormat(value) && !text) {
       return Optional.empty();
     } else if (text) {
       return Optional.of("the header " + header.getKey() + " is text; omit its --header-format");

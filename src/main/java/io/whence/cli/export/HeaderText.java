@@ -19,7 +19,8 @@ final class HeaderText {
       return number.getAsLong() + (isTime ? " (" + times.text(number.getAsLong()) + ")" : "");
     }
     ByteFormat format = style.of(header.getValue());
-    return (format == ByteFormat.TEXT || style.base64() ? "" : "base64 ") + format.format(header.getValue());
+    return (format == ByteFormat.TEXT || style.base64() ? "" : "base64 ")
+        + format.format(header.getValue());
   }
 
   /** Returns where a Spring dead letter came from, such as {@code orders-3 offset 42}. */
@@ -43,7 +44,9 @@ final class HeaderText {
         .map(
             header -> {
               OptionalLong number = number(header);
-              return number.isPresent() ? Long.toString(number.getAsLong()) : header.getValue().toStringUtf8();
+              return number.isPresent()
+                  ? Long.toString(number.getAsLong())
+                  : header.getValue().toStringUtf8();
             });
   }
 

@@ -1,6 +1,5 @@
 package io.whence.cli.export;
 
-import io.whence.v1.RecordHeader;
 import com.google.protobuf.ByteString;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.IsolationOption;
@@ -24,6 +23,7 @@ import io.whence.v1.IsolationLevel;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ReadResponse;
+import io.whence.v1.RecordHeader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -202,7 +202,9 @@ public final class ReadCommand implements Callable<Integer> {
     }
     columns.addAll(
         List.of(TextTable.left("key"), TextTable.left("value"), TextTable.right("headers")));
-    boolean hasOrigins = response.getRecordsList().stream().anyMatch(record -> HeaderText.origin(record).isPresent());
+    boolean hasOrigins =
+        response.getRecordsList().stream()
+            .anyMatch(record -> HeaderText.origin(record).isPresent());
     if (hasOrigins) {
       columns.add(TextTable.left("original record"));
     }
@@ -212,7 +214,10 @@ public final class ReadCommand implements Callable<Integer> {
       failures.add(target.topic(), target.partition(), record);
       List<Object> cells = row(record, hasEventTimes, times);
       if (hasOrigins) {
-        cells.add(HeaderText.origin(record).map(text -> shortened(text, MAX_VALUE_WIDTH)).orElse(Cells.none()));
+        cells.add(
+            HeaderText.origin(record)
+                .map(text -> shortened(text, MAX_VALUE_WIDTH))
+                .orElse(Cells.none()));
       }
       records.add(cells.toArray());
     }
@@ -225,14 +230,17 @@ public final class ReadCommand implements Callable<Integer> {
   }
 
   private void printHeaders(ReadResponse response, TimeDisplay times) {
-    TextTable headers = new TextTable(TextTable.right("offset"), TextTable.left("header"), TextTable.left("value"));
+    TextTable headers =
+        new TextTable(TextTable.right("offset"), TextTable.left("header"), TextTable.left("value"));
     RecordStyle style = new RecordStyle(ByteFormat.TEXT, base64, false);
     for (ReadRecord record : response.getRecordsList()) {
       for (RecordHeader header : record.getHeadersList()) {
         headers.add(
             record.getInfo().getOffset(),
             shortened(header.getKey(), MAX_VALUE_WIDTH),
-            header.hasValue() ? shortened(HeaderText.value(header, style, times), MAX_VALUE_WIDTH) : Cells.none());
+            header.hasValue()
+                ? shortened(HeaderText.value(header, style, times), MAX_VALUE_WIDTH)
+                : Cells.none());
       }
     }
     output.line("");

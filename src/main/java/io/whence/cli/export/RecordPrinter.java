@@ -61,7 +61,8 @@ final class RecordPrinter implements RecordSink, Flushable {
       OutputOptions output)
       throws IOException {
     OutputStream buffered = new BufferedOutputStream(target, 64 << 10);
-    this.out = format == Format.jsonl && output.isTerminal() ? new TerminalJsonLines(buffered) : buffered;
+    this.out =
+        format == Format.jsonl && output.isTerminal() ? new TerminalJsonLines(buffered) : buffered;
     this.jsonGenerator = JSON_FACTORY.createGenerator(out).setRootValueSeparator(null);
     this.format = format;
     this.failures = new DecodeFailures(decoding);
@@ -134,7 +135,8 @@ final class RecordPrinter implements RecordSink, Flushable {
     }
   }
 
-  private void writeData(String name, ReadRecord record, boolean present, ByteString bytes, DecodedData data)
+  private void writeData(
+      String name, ReadRecord record, boolean present, ByteString bytes, DecodedData data)
       throws IOException {
     jsonGenerator.writeFieldName(name);
     if (isDecoded(data)) {

@@ -301,10 +301,7 @@ final class Selection {
     LongSummaryStatistics timesMs = new LongSummaryStatistics();
     scan(
         client,
-        withoutFilters(request)
-            .clearFromMs()
-            .clearToMs()
-            .build(),
+        withoutFilters(request).clearFromMs().clearToMs().build(),
         ranges,
         (range, record) -> {
           if (record.hasEventTimeMs()) {

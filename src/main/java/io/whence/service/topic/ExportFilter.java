@@ -1,31 +1,27 @@
 package io.whence.service.topic;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.List;
-import io.whence.v1.ExportCounts;
-import io.whence.model.NumericHeaders;
-import io.whence.model.ReadErrors;
-import io.whence.model.TopicPartition;
-import io.whence.model.WhenceException;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.whence.decode.Decoded;
 import io.whence.decode.EventTime;
 import io.whence.log.StoredRecord;
+import io.whence.model.NumericHeaders;
+import io.whence.model.ReadErrors;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.record.SourceRecord;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
+import io.whence.v1.ExportCounts;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.RecordHeader;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -95,8 +91,8 @@ final class ExportFilter {
   }
 
   /**
-   * Sets the response fields that confirm the request's options and count the examined records,
-   * and resets the counts for the next response.
+   * Sets the response fields that confirm the request's options and count the examined records, and
+   * resets the counts for the next response.
    */
   void report(ExportRecordsResponse.Builder response) {
     response
@@ -163,7 +159,8 @@ final class ExportFilter {
   }
 
   private static String describe(ExportRange range, StoredRecord record) {
-    return "%s partition %s offset %s".formatted(range.getTopic(), range.getPartition(), record.stamp().offset());
+    return "%s partition %s offset %s"
+        .formatted(range.getTopic(), range.getPartition(), record.stamp().offset());
   }
 
   private boolean matchesValue(StoredRecord record, Optional<Decoded> decoded) {
@@ -240,7 +237,9 @@ final class ExportFilter {
 
   private static Object parseKey(String text) {
     try {
-      return text.matches("(?s)\\s*[{\\[].*") ? JsonValues.comparable(JsonParser.parseString(text)) : text;
+      return text.matches("(?s)\\s*[{\\[].*")
+          ? JsonValues.comparable(JsonParser.parseString(text))
+          : text;
     } catch (JsonParseException e) {
       return text;
     }

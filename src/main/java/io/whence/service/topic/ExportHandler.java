@@ -73,8 +73,14 @@ public final class ExportHandler {
     LogSource source = scope.source(request.getSource());
     Map<String, Optional<TopicId>> ids = topicIds(request, source);
     RecordMapper mapper =
-        RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), request.getDecodeSettings(), source, scope);
-    EventTimes eventTimes = new EventTimes(request.getEventTime(), ids.keySet(), source, scope, mapper.decoder());
+        RecordMapper.of(
+            request.getDecode(),
+            request.getKeepRawKeys(),
+            request.getDecodeSettings(),
+            source,
+            scope);
+    EventTimes eventTimes =
+        new EventTimes(request.getEventTime(), ids.keySet(), source, scope, mapper.decoder());
     audit(source, ranges, scope);
     RecordScan scan = source.scan(ranges, isolation, scope.cancellation());
     return new ExportResponses(

@@ -2,9 +2,6 @@ package io.whence.service.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Optional;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonToken;
@@ -14,7 +11,10 @@ import io.whence.service.request.FieldPath;
 import io.whence.v1.FieldFilter;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,9 @@ final class FieldMatcher {
     pointer = JsonPointer.compile(filter.getPointer());
     text = filter.getValue();
     json =
-        JsonValues.isJson(text.getBytes(UTF_8)) ? com.google.gson.JsonParser.parseString(text) : null;
+        JsonValues.isJson(text.getBytes(UTF_8))
+            ? com.google.gson.JsonParser.parseString(text)
+            : null;
   }
 
   static void validate(FieldFilter filter, FieldPath field) {
@@ -135,7 +137,10 @@ final class FieldMatcher {
     if (token.isNumeric()) {
       return primitive.isNumber() && isSameNumber(parser.getText(), primitive.getAsString());
     }
-    boolean sameType = token == JsonToken.VALUE_STRING ? primitive.isString() : token.isBoolean() && primitive.isBoolean();
+    boolean sameType =
+        token == JsonToken.VALUE_STRING
+            ? primitive.isString()
+            : token.isBoolean() && primitive.isBoolean();
     return sameType && parser.getText().equals(primitive.getAsString());
   }
 

@@ -100,7 +100,9 @@ final class JsonSymbols {
 
   /** Returns the UTF-16 code unit that is escaped at a position, or -1. */
   private int unicodeEscapeAt(int start) {
-    if (start + UNICODE_ESCAPE_BYTES > text.length || text[start] != '\\' || text[start + 1] != 'u') {
+    if (start + UNICODE_ESCAPE_BYTES > text.length
+        || text[start] != '\\'
+        || text[start + 1] != 'u') {
       return -1;
     }
     String digits = new String(text, start + 2, 4, ISO_8859_1);

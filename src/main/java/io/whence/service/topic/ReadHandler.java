@@ -43,9 +43,15 @@ public final class ReadHandler {
     TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
     Optional<TopicId> topicId = source.topic(request.getTopic()).topicId();
     RecordMapper mapper =
-        RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), request.getDecodeSettings(), source, scope);
+        RecordMapper.of(
+            request.getDecode(),
+            request.getKeepRawKeys(),
+            request.getDecodeSettings(),
+            source,
+            scope);
     EventTimes eventTimes =
-        new EventTimes(request.getEventTime(), List.of(partition.topic()), source, scope, mapper.decoder());
+        new EventTimes(
+            request.getEventTime(), List.of(partition.topic()), source, scope, mapper.decoder());
     ReadYourWrites.awaitCatchUp(
             source, partition.topic(), List.of(partition.partition()), scope.cancellation())
         .requireCaughtUp(partition);
@@ -61,7 +67,9 @@ public final class ReadHandler {
               topicId,
               () -> source.read(log, range, scope.cancellation()));
       audit(source, range, records.size(), scope);
-      return response(records, bounds, mapper, eventTimes, range, scope).setDecodeSettingsApplied(request.hasDecodeSettings()).build();
+      return response(records, bounds, mapper, eventTimes, range, scope)
+          .setDecodeSettingsApplied(request.hasDecodeSettings())
+          .build();
     } catch (WhenceException e) {
       throw ReadErrors.in(partition, e);
     }
@@ -137,7 +145,10 @@ public final class ReadHandler {
       scope.cancellation().check();
       ReadRecord record =
           RecordMapper.message(
-              stored, mapper.key(topic, stored), mapper.value(topic, stored), eventTimes.of(topic, stored));
+              stored,
+              mapper.key(topic, stored),
+              mapper.value(topic, stored),
+              eventTimes.of(topic, stored));
       bytes += record.getSerializedSize();
       if (mapper.decodes() && bytes > range.maxBytes() && response.getRecordsCount() > 0) {
         break;

@@ -1,7 +1,6 @@
 package io.whence.service.topic;
 
 import com.google.protobuf.ByteString;
-import io.whence.v1.DecodeSettings;
 import com.google.protobuf.UnsafeByteOperations;
 import io.whence.decode.Decoded;
 import io.whence.decode.EventTime;
@@ -16,6 +15,7 @@ import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;
 import io.whence.source.LogSource;
+import io.whence.v1.DecodeSettings;
 import io.whence.v1.DecodedData;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.RecordHeader;
@@ -36,12 +36,19 @@ final class RecordMapper {
     this.keepRawKeys = keepRawKeys;
   }
 
-  static RecordMapper of(boolean decode, boolean keepRawKeys, DecodeSettings settings, LogSource source, CallScope scope) {
+  static RecordMapper of(
+      boolean decode,
+      boolean keepRawKeys,
+      DecodeSettings settings,
+      LogSource source,
+      CallScope scope) {
     if (keepRawKeys && !decode) {
       throw BadRequests.invalid(FieldPath.of("keep_raw_keys"), true, "requires decode");
     }
-    Optional<RecordDecoder> decoder = RequestDecoder.of(decode, settings, decode ? scope.decoder(source) : Optional.empty());
-    return new RecordMapper(decode ? decoder.orElseThrow(() -> noRegistry(source)) : null, keepRawKeys);
+    Optional<RecordDecoder> decoder =
+        RequestDecoder.of(decode, settings, decode ? scope.decoder(source) : Optional.empty());
+    return new RecordMapper(
+        decode ? decoder.orElseThrow(() -> noRegistry(source)) : null, keepRawKeys);
   }
 
   private static WhenceException noRegistry(LogSource source) {
@@ -113,7 +120,11 @@ final class RecordMapper {
   }
 
   private static DecodedData data(Decoded decoded, ByteString bytes) {
-    DecodedData.Builder data = DecodedData.newBuilder().setError(decoded.error()).setMessageType(decoded.messageType()).setPrefix(bytes.substring(0, decoded.prefixLength()));
+    DecodedData.Builder data =
+        DecodedData.newBuilder()
+            .setError(decoded.error())
+            .setMessageType(decoded.messageType())
+            .setPrefix(bytes.substring(0, decoded.prefixLength()));
     if (decoded.schema() instanceof SchemaId.Numeric id) {
       data.setSchemaId(id.value());
     } else if (decoded.schema() instanceof SchemaId.Apicurio id) {

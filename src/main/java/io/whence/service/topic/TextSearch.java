@@ -36,7 +36,9 @@ final class TextSearch {
 
   private static String symbols(byte[] text, boolean startsInString) {
     JsonSymbols symbols = new JsonSymbols(text, startsInString);
-    int[] all = IntStream.iterate(symbols.next(), next -> next != JsonSymbols.END, last -> symbols.next()).toArray();
+    int[] all =
+        IntStream.iterate(symbols.next(), next -> next != JsonSymbols.END, last -> symbols.next())
+            .toArray();
     return new String(all, 0, all.length);
   }
 
@@ -45,7 +47,9 @@ final class TextSearch {
     if (bytes.contains(substring)) {
       return true;
     }
-    return (hasJsonSyntax || bytes.indexOf('\\') >= 0) && isInSymbols(value) && JsonValues.isJson(value);
+    return (hasJsonSyntax || bytes.indexOf('\\') >= 0)
+        && isInSymbols(value)
+        && JsonValues.isJson(value);
   }
 
   private boolean isInSymbols(byte[] value) {

@@ -201,7 +201,8 @@ class ExportCommandTest {
               ExportRecordsRequest request, StreamObserver<ExportRecordsResponse> responses) {
             long offset = request.getRanges(0).getStartOffset();
             if (offset > 0 && request.getRanges(0).getLastLeaderEpoch() != offset + 6) {
-              responses.onError(Status.INTERNAL.withDescription("the epoch was lost").asException());
+              responses.onError(
+                  Status.INTERNAL.withDescription("the epoch was lost").asException());
               return;
             }
             responses.onNext(
@@ -209,7 +210,8 @@ class ExportCommandTest {
                     .addChunks(
                         ExportChunk.newBuilder()
                             .addRecords(record(offset, 0))
-                            .setNextOffset(offset + 1).setLastLeaderEpoch((int) offset + 7))
+                            .setNextOffset(offset + 1)
+                            .setLastLeaderEpoch((int) offset + 7))
                     .build());
             responses.onError(failure.asException());
           }

@@ -42,7 +42,8 @@ class ExportSearchTest {
         MemoryRecords.withRecords(
             Compression.NONE,
             new SimpleRecord(TIME, null, utf8("{\"status\": \"failed\", \"n\": 1}"), deadLetter),
-            new SimpleRecord(TIME, null, utf8("{\"status\": \"failed\", \"city\": \"Z\\u00fcrich\"}"), text),
+            new SimpleRecord(
+                TIME, null, utf8("{\"status\": \"failed\", \"city\": \"Z\\u00fcrich\"}"), text),
             new SimpleRecord(TIME, new byte[] {0, 0, 0, 0, 1, 2}),
             new SimpleRecord(TIME, (byte[]) null));
     Path partition = Files.createDirectory(logs.resolve("t-0"));
@@ -118,7 +119,8 @@ class ExportSearchTest {
         .containsPattern("kafka_dlt-original-offset +12345678")
         .containsPattern("original-timestamp +" + TIME + " \\(2024-03-09");
     assertThat(export("--limit 1").out())
-        .contains("{\"key\":\"kafka_dlt-original-offset\",\"value\":{\"base64\":\"AAAAAAAAEJI=\"}}");
+        .contains(
+            "{\"key\":\"kafka_dlt-original-offset\",\"value\":{\"base64\":\"AAAAAAAAEJI=\"}}");
   }
 
   @Test
@@ -131,6 +133,7 @@ class ExportSearchTest {
     }
     assertThat(terminal.toString(UTF_8))
         .isEqualTo("{\"value\":\"é😀\\u007f\\u009b\\u202e\\u2028\\udb40\\udc41\"}\n");
-    assertThat(JsonParser.parseString(terminal.toString(UTF_8))).isEqualTo(JsonParser.parseString(line));
+    assertThat(JsonParser.parseString(terminal.toString(UTF_8)))
+        .isEqualTo(JsonParser.parseString(line));
   }
 }

@@ -57,7 +57,8 @@ class JsonFiltersTest {
       List<List<String>> units = randomDocument(random);
       int start = random.nextInt(units.size());
       String value = spell(units, random);
-      String fragment = spell(units.subList(start, random.nextInt(start, units.size()) + 1), random);
+      String fragment =
+          spell(units.subList(start, random.nextInt(start, units.size()) + 1), random);
       assertThat(contains(value, fragment)).as("%s in %s", fragment, value).isTrue();
     }
   }
@@ -76,7 +77,9 @@ class JsonFiltersTest {
     List<List<String>> units = new ArrayList<>(List.of(List.of("[", " [\n")));
     for (int strings = random.nextInt(4); strings > 0; strings--) {
       units.add(List.of("\""));
-      random.ints(random.nextInt(6), 0, characters.size()).forEach(i -> units.add(characters.get(i)));
+      random
+          .ints(random.nextInt(6), 0, characters.size())
+          .forEach(i -> units.add(characters.get(i)));
       units.addAll(List.of(List.of("\""), List.of(",", "\t, ")));
     }
     units.addAll(List.of(List.of("1"), List.of("]", " ] ")));

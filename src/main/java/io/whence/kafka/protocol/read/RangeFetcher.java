@@ -1,8 +1,7 @@
 package io.whence.kafka.protocol.read;
 
-import io.whence.kafka.RetryPolicy;
-import java.util.Collections;
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.Connector;
@@ -16,6 +15,7 @@ import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -286,9 +286,12 @@ public final class RangeFetcher implements AutoCloseable {
     String name = BrokerClient.describe(broker);
     if (response.versionMismatch() != null) {
       return new KafkaFault(
-          ErrorReason.UNSUPPORTED, name + " is too old: " + response.versionMismatch().getMessage());
+          ErrorReason.UNSUPPORTED,
+          name + " is too old: " + response.versionMismatch().getMessage());
     }
-    return response.wasTimedOut() ? KafkaFault.unresponsive(name) : KafkaFault.unavailable(name + " disconnected");
+    return response.wasTimedOut()
+        ? KafkaFault.unresponsive(name)
+        : KafkaFault.unavailable(name + " disconnected");
   }
 
   private void onFetch(
