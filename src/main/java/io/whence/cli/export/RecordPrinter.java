@@ -10,6 +10,7 @@ import io.whence.cli.csv.CsvTable;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.DecodeSettings;
 import io.whence.v1.DecodedData;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ReadRecord;
@@ -46,6 +47,7 @@ final class RecordPrinter implements RecordSink, Flushable {
   private final Format format;
   private final RecordStyle style;
   private final boolean decodingEnabled;
+  private final boolean taggedUnions;
   private final boolean printsEventTimes;
   private final TimeDisplay csvTimes;
   private final OutputOptions output;
@@ -65,6 +67,7 @@ final class RecordPrinter implements RecordSink, Flushable {
         format == Format.jsonl && output.isTerminal() ? new TerminalJsonLines(buffered) : buffered;
     this.jsonGenerator = JSON_FACTORY.createGenerator(out).setRootValueSeparator(null);
     this.format = format;
+    this.taggedUnions = decoding.settings().map(DecodeSettings::getTagUnions).orElse(false);
     this.failures = new DecodeFailures(decoding);
     this.decodingEnabled = decoding.decodes();
     this.style =
@@ -157,7 +160,7 @@ final class RecordPrinter implements RecordSink, Flushable {
       jsonGenerator.writeStringField(name + "SchemaGuid", data.getSchemaGuid());
     }
     if (isDecoded(data)) {
-      FramingFields.write(jsonGenerator, name, record);
+      FramingFields.write(jsonGenerator, name, record, taggedUnions);
     }
     if (!data.getError().isEmpty()) {
       jsonGenerator.writeStringField(name + "Error", data.getError());

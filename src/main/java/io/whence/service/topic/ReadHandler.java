@@ -42,13 +42,7 @@ public final class ReadHandler {
     LogSource source = scope.source(request.getSource());
     TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
     Optional<TopicId> topicId = source.topic(request.getTopic()).topicId();
-    RecordMapper mapper =
-        RecordMapper.of(
-            request.getDecode(),
-            request.getKeepRawKeys(),
-            request.getDecodeSettings(),
-            source,
-            scope);
+    RecordMapper mapper = mapper(request, source, scope);
     EventTimes eventTimes =
         new EventTimes(
             request.getEventTime(), List.of(partition.topic()), source, scope, mapper.decoder());
@@ -73,6 +67,11 @@ public final class ReadHandler {
     } catch (WhenceException e) {
       throw ReadErrors.in(partition, e);
     }
+  }
+
+  private static RecordMapper mapper(ReadRequest request, LogSource source, CallScope scope) {
+    return RecordMapper.of(
+        request.getDecode(), request.getKeepRawKeys(), request.getDecodeSettings(), source, scope);
   }
 
   private static void validate(ReadRequest request, int maxRecords, int maxBytes) {

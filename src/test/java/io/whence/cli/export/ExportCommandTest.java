@@ -194,32 +194,10 @@ class ExportCommandTest {
 
   private static List<Long> readWithFailures(Status failure, ExportRecordsRequest filters)
       throws Exception {
-    var service =
-        new ExportServiceGrpc.ExportServiceImplBase() {
-          @Override
-          public void exportRecords(
-              ExportRecordsRequest request, StreamObserver<ExportRecordsResponse> responses) {
-            long offset = request.getRanges(0).getStartOffset();
-            if (offset > 0 && request.getRanges(0).getLastLeaderEpoch() != offset + 6) {
-              responses.onError(
-                  Status.INTERNAL.withDescription("the epoch was lost").asException());
-              return;
-            }
-            responses.onNext(
-                ExportRecordsResponse.newBuilder()
-                    .addChunks(
-                        ExportChunk.newBuilder()
-                            .addRecords(record(offset, 0))
-                            .setNextOffset(offset + 1)
-                            .setLastLeaderEpoch((int) offset + 7))
-                    .build());
-            responses.onError(failure.asException());
-          }
-        };
     Server server =
         OkHttpServerBuilder.forPort(
                 new InetSocketAddress("127.0.0.1", 0), InsecureServerCredentials.create())
-            .addService(service)
+            .addService(failingService(failure))
             .build()
             .start();
     List<Long> offsets = new ArrayList<>();
@@ -236,6 +214,29 @@ class ExportCommandTest {
       server.shutdownNow();
     }
     return offsets;
+  }
+
+  private static ExportServiceGrpc.ExportServiceImplBase failingService(Status failure) {
+    return new ExportServiceGrpc.ExportServiceImplBase() {
+      @Override
+      public void exportRecords(
+          ExportRecordsRequest request, StreamObserver<ExportRecordsResponse> responses) {
+        long offset = request.getRanges(0).getStartOffset();
+        if (offset > 0 && request.getRanges(0).getLastLeaderEpoch() != offset + 6) {
+          responses.onError(Status.INTERNAL.withDescription("the epoch was lost").asException());
+          return;
+        }
+        responses.onNext(
+            ExportRecordsResponse.newBuilder()
+                .addChunks(
+                    ExportChunk.newBuilder()
+                        .addRecords(record(offset, 0))
+                        .setNextOffset(offset + 1)
+                        .setLastLeaderEpoch((int) offset + 7))
+                .build());
+        responses.onError(failure.asException());
+      }
+    };
   }
 
   private static ReadRecord record(long offset, long timestampMs) {
