@@ -35,12 +35,6 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
  */
 public final class KafkaWriter implements SourceWriter, AutoCloseable {
   /**
-   * The timeout of a write, as a multiple of the request timeout. With the default settings, the
-   * resulting timeout is longer than a leader election takes.
-   */
-  public static final int WRITE_TIMEOUT_MULTIPLIER = 3;
-
-  /**
    * The name prefix of Kafka's internal topics. The topic in which a Whence cluster stores its
    * shared state has the same prefix.
    */
@@ -143,6 +137,13 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   public Map<String, String> fetchAppendSettings(String topic) {
     requireWritable(topic);
     try (KafkaWait unused = KafkaWait.begin()) {
+      if (admin.deniesWrites(topic)) {
+        throw WhenceException.of(
+            ErrorReason.NOT_AUTHORIZED,
+            "Kafka denies writes to topic '" + topic + "'; grant Whence's principal the WRITE ACL",
+            "topic",
+            topic);
+      }
       return admin.fetchAppendSettings(topic);
     } catch (TopicAuthorizationException e) {
       return Map.of(); // Producing does not require DESCRIBE_CONFIGS.
@@ -160,6 +161,11 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   public CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch) {
     return producer.send(
         topicId(partition), partition, batch.records(), batch.codec(), clock.millis());
+  }
+
+  @Override
+  public long throttleTimeMs() {
+    return producer.throttleTimeMs();
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,6 +25,7 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.DeleteTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -34,8 +36,10 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * The blocking AdminClient calls that {@link KafkaWriter} uses. They throw {@link KafkaException}.
@@ -43,6 +47,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  */
 final class TopicAdmin {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final String APPEND_SETTINGS =
+      "(cleanup|compression|retention|message.timestamp|max.message)[.].*|segment.bytes";
 
   private final ReconnectingAdmin admin;
   private final Duration timeout;
@@ -86,8 +92,30 @@ final class TopicAdmin {
   }
 
   /**
-   * Returns the topic settings that affect appends (cleanup policy, retention, timestamps and
-   * maximum message size), including the brokers' defaults.
+   * Returns whether the brokers report that this client lacks the WRITE ACL. A report without
+   * DESCRIBE, which this request needs, comes from a service that does not evaluate ACLs for it.
+   */
+  boolean deniesWrites(String name) {
+    DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+    try {
+      Set<AclOperation> allowed =
+          retryWhileTopicUnknown(
+                  () -> admin.client().describeTopics(List.of(name), options).allTopicNames())
+              .values()
+              .iterator()
+              .next()
+              .authorizedOperations();
+      return allowed != null
+          && allowed.contains(AclOperation.DESCRIBE)
+          && !allowed.contains(AclOperation.WRITE);
+    } catch (UnsupportedVersionException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the topic settings that affect appends (cleanup policy, compression, retention,
+   * timestamps and size limits), including the brokers' defaults.
    */
   Map<String, String> fetchAppendSettings(String name) {
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
@@ -96,8 +124,7 @@ final class TopicAdmin {
         retryWhileTopicUnknown(() -> admin.client().describeConfigs(List.of(topic)).all())
             .values()) {
       for (ConfigEntry entry : config.entries()) {
-        if (entry.value() != null
-            && entry.name().matches("(cleanup|retention|message.timestamp|max.message)[.].*")) {
+        if (entry.value() != null && entry.name().matches(APPEND_SETTINGS)) {
           settings.put(entry.name(), entry.value());
         }
       }
