@@ -180,6 +180,7 @@ class ReplayIT {
     new Random(1).nextBytes(noise);
     String large = line.formatted(1, Base64.getEncoder().encodeToString(noise));
     Files.writeString(file, line.formatted(0, "x") + large);
+    run(replay + " --compression gzip").assertFailed(2, "line 2", "max.message.bytes=1000");
     // If the settings cannot be read, only the broker checks the size.
     cluster.deny("limited", AclOperation.DESCRIBE_CONFIGS);
     run(replay + " --compression gzip").assertFailed(1, "also wrote 1 record");
