@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,8 +68,15 @@ public final class ReplayCommand implements Callable<Integer> {
       names = "--from-file",
       paramLabel = "FILE",
       description =
-          "Replay a JSON Lines file that was exported without --decode. Use - for standard input.")
+          "Replay a JSON Lines export. Decoded keys and values are encoded with their schemas. Use"
+              + " - for standard input.")
   private @Nullable String file;
+
+  @Option(
+      names = "--trust-numbers",
+      description =
+          "With --from-file, accept integers above 2^53 that jq 1.6 or JavaScript may have rounded.")
+  private boolean trustNumbers;
 
   @Option(names = "--rate", paramLabel = "N", description = "Write at most N records per second.")
   private @Nullable Double rate;
@@ -90,13 +98,9 @@ public final class ReplayCommand implements Callable<Integer> {
     }
     rejectUnusedOptions();
     Window window = selection.validate();
-    try (Client client = selection.connect(server);
+    try (Client client = file == null ? selection.connect(server) : server.connect();
         Destination destination = target.open(server, client, output());
-        ReplayInput input =
-            file == null
-                ? new TopicInput(client, server.source(), selection, window, isolation(), output())
-                : new MergedFileInput(
-                    new FileInput(file, client, server.source(), output()), output())) {
+        ReplayInput input = openInput(client, window)) {
       ReplayState.Identity identity =
           ReplayState.Identity.of(
               hash(input), destination.topic, describeClusters(client, destination));
@@ -113,6 +117,15 @@ public final class ReplayCommand implements Callable<Integer> {
       output().warn("the replay failed: " + e.getMessage());
       return ExitCode.SOME_FAILED;
     }
+  }
+
+  private ReplayInput openInput(Client client, Window window) throws IOException {
+    if (file == null) {
+      return new TopicInput(client, server.source(), selection, window, isolation(), output());
+    }
+    SchemaFetcher schemas = new SchemaFetcher(server, selection.filters.decoding, target.topic);
+    return new MergedFileInput(
+        new FileInput(file, client, server.source(), schemas, trustNumbers, output()), output());
   }
 
   private ReplayState plan(
@@ -146,27 +159,41 @@ public final class ReplayCommand implements Callable<Integer> {
 
   private void rejectUnusedOptions() {
     if (file != null) {
-      for (ArgSpec argument : parseResult().matchedArgs()) {
-        String name = name(argument);
-        if (selectsRecords(argument)) {
-          throw new BadInputException(
-              name,
-              name
-                  + " cannot be combined with --from-file; select the records when you export them");
-        } else if (name.matches("--(to-(source|bootstrap-server|command-config)|dir)")) {
-          throw new BadInputException(
-              name,
-              name
-                  + " cannot be combined with --from-file; name the destination with --server and --source, or with --bootstrap-server");
-        }
-      }
+      parseResult().matchedArgs().forEach(this::requireValidWithFile);
+    } else if (trustNumbers) {
+      output().warn("--trust-numbers has no effect without --from-file");
     }
-    if (parseResult().hasMatchedOption("--decode") && !selection.filters.hasKeyOrValueFilter()) {
-      output()
-          .warn("--decode has no effect without --key or --contains, because replay copies bytes");
+    if (!selection.filters.hasKeyOrValueFilter()) {
+      Stream.of("--decode", "--tag-unions", "--schema")
+          .filter(parseResult()::hasMatchedOption)
+          .filter(
+              name -> !name.equals("--schema") || !parseResult().hasMatchedOption("--event-time"))
+          .forEach(
+              name ->
+                  output()
+                      .warn(
+                          name
+                              + " has no effect without --key or --contains, because replay copies bytes"));
     }
     if (parseResult().hasMatchedOption("--key-format") && !selection.filters.hasKey()) {
       output().warn("--key-format has no effect without --key, because replay copies bytes");
+    }
+  }
+
+  private void requireValidWithFile(ArgSpec argument) {
+    String name = name(argument);
+    if (name.equals("--decode")) {
+      throw new BadInputException(
+          name, "--from-file does not need --decode; it encodes each record that has a schema ID");
+    } else if (selectsRecords(argument)) {
+      throw new BadInputException(
+          name,
+          name + " cannot be combined with --from-file; select the records when you export them");
+    } else if (name.matches("--(to-(source|bootstrap-server|command-config)|dir)")) {
+      throw new BadInputException(
+          name,
+          name
+              + " cannot be combined with --from-file; name the destination with --server and --source, or with --bootstrap-server");
     }
   }
 
@@ -200,7 +227,7 @@ public final class ReplayCommand implements Callable<Integer> {
         parseResult().matchedArgs().stream()
             .filter(
                 argument ->
-                    (selectsRecords(argument) && !name(argument).equals("--schema-registry"))
+                    selectsRecords(argument)
                         || name(argument).matches("--(partition-by|drop-header)"))
             .map(argument -> name(argument) + argument.originalStringValues())
             .sorted()
@@ -305,9 +332,10 @@ public final class ReplayCommand implements Callable<Integer> {
   }
 
   private boolean selectsRecords(ArgSpec argument) {
-    return Objects.requireNonNull(output().commandSpec().mixins().get("selection"))
-        .args()
-        .contains(argument);
+    return !name(argument).equals("--schema-registry")
+        && Objects.requireNonNull(output().commandSpec().mixins().get("selection"))
+            .args()
+            .contains(argument);
   }
 
   private static String name(ArgSpec argument) {
