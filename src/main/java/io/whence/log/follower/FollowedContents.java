@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The segments and transaction state of an open {@link FollowedLog}, the local replica of a Kafka
  * partition. State that cannot be derived from the segments is stored in the <i>state file</i>; see
- * {@link FollowedState}. A <i>timeline</i> is a segment's exact timestamp-to-offset index. A {@link
- * CommittedFile} stores the timeline that READ_COMMITTED lookups use.
+ * {@link FollowedState}. A {@link CommittedFile} stores the {@linkplain
+ * io.whence.timeline.SegmentTimeline timeline} that READ_COMMITTED lookups use.
  *
  * <p>Replication can start in the middle of a transaction. READ_COMMITTED readers therefore see no
  * replicated records until the leader reports that every transaction that began before the first

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link io.whence.log.file.Damage}). The last stable offset decreases only on truncation or
  * restart.
  *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index. A <i>watch</i> is a listener
- * that waits for a record at or after a target time.
+ * <p>A <i>watch</i> is a listener that waits for a record at or after a target time.
  */
 public final class FollowedLog {
   private final Object lock = new Object();

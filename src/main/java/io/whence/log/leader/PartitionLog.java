@@ -30,8 +30,6 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Invariants: everything below the high watermark that readers see is durable; a batch whose
  * write failed is truncated before the next append.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 public final class PartitionLog {
   static final int LEADER_EPOCH = 0;
