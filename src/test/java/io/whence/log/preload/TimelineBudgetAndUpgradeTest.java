@@ -174,6 +174,24 @@ class TimelineBudgetAndUpgradeTest extends PreloadFixture {
   }
 
   @Test
+  void open_upgradedCheckpointCannotBeWritten_logsAWarning() throws Exception {
+    LeaderLogFixture log = closedJitteredLog();
+    long activeBase = log.baseOffsets().get(SEGMENTS - 1);
+    FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
+    Files.createDirectories(log.file(activeBase, ".timeline.upgraded").resolve("obstacle"));
+
+    try (RecoveredFailureLog warnings = new RecoveredFailureLog()) {
+      open(loadAllOptions(1 << 20));
+
+      assertThat(warnings.lines())
+          .singleElement()
+          .asString()
+          .contains("cannot store the index", activeBase + ".log");
+    }
+    log.assertExact();
+  }
+
+  @Test
   void preload_upgradedTimeIndexFileIsTruncatedOrFromAnotherSegment_ignoresFile()
       throws IOException, InterruptedException {
     LeaderLogFixture log = closedJitteredLog();
