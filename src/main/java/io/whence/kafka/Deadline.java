@@ -16,6 +16,11 @@ public record Deadline(long endNanos) {
     return candidate.endNanos - endNanos < 0 ? candidate : this;
   }
 
+  /** Returns the later of two deadlines. */
+  public Deadline orLater(Deadline other) {
+    return other.endNanos - endNanos > 0 ? other : this;
+  }
+
   public boolean isExpired() {
     return endNanos - System.nanoTime() <= 0;
   }

@@ -1,14 +1,16 @@
 package io.whence.kafka;
 
 import com.google.common.cache.CacheBuilder;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Remembers across calls since when partitions, topics or groups have been unavailable, so that
  * calls stop waiting once an outage has lasted for the {@link RetryPolicy#limit}. All times must
  * come from one clock. Thread-safe.
  */
-public final class Outages<K> {
+public final class Outages<K> implements Retries.OutageTracker<K> {
   /** A failure this long after the previous one starts a new outage. */
   private static final long MEMORY_MS = 120_000;
 
@@ -33,11 +35,7 @@ public final class Outages<K> {
     limitMs = policy.limit().toMillis();
   }
 
-  /**
-   * Records a failure, and returns whether the call should keep waiting.
-   *
-   * @param waitingSinceMs when the call started to wait for the key
-   */
+  @Override
   public boolean recordFailure(K key, long waitingSinceMs, long nowMs) {
     Outage outage = outages.merge(key, new Outage(waitingSinceMs, nowMs), Outage::extend);
     return nowMs - outage.startMs < limitMs || nowMs - waitingSinceMs < MIN_RETRY_MS;
@@ -45,5 +43,18 @@ public final class Outages<K> {
 
   public void recordSuccess(K key) {
     outages.remove(key);
+  }
+
+  @Override
+  public void recordSuccesses(Collection<K> attempted, Set<K> failed) {
+    attempted.stream().filter(key -> !failed.contains(key)).forEach(outages::remove);
+  }
+
+  /** Returns whether recent failures have lasted for the limit. */
+  public boolean isOffline(K key, long nowMs) {
+    Outage outage = outages.get(key);
+    return outage != null
+        && nowMs - outage.lastFailureMs <= MEMORY_MS
+        && outage.lastFailureMs - outage.startMs >= limitMs;
   }
 }

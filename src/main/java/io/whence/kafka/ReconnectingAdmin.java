@@ -21,7 +21,7 @@ import org.apache.kafka.common.Metric;
  * because a connection to that broker is already in progress (see {@code KafkaAdminClient} in Kafka
  * 4.4.0). A new client avoids this problem, because it can bootstrap from any broker.
  *
- * <p>A replaced client stays open for one more request timeout, so that its pending calls can
+ * <p>A replaced client stays open for the {@link RetryPolicy#limit}, so that its pending calls can
  * complete. Thread-safe; clients are never created or closed under the lock.
  */
 public final class ReconnectingAdmin implements AutoCloseable {
@@ -35,10 +35,13 @@ public final class ReconnectingAdmin implements AutoCloseable {
    */
   private static final Duration CLOSE_IMMEDIATELY = Duration.ofMillis(1);
 
+  /** Bounds the open clients while no broker responds. */
+  private static final int MAX_REPLACED_CLIENTS = 4;
+
   private final Object lock = new Object();
   private final Supplier<Admin> clientFactory;
   private final long responseTimeoutNanos;
-  private final long requestTimeoutNanos;
+  private final long callTimeoutNanos;
   private final LongSupplier nanoTime;
   private final Deque<ReplacedClient> replacedClients = new ArrayDeque<>();
   private Client current;
@@ -73,11 +76,11 @@ public final class ReconnectingAdmin implements AutoCloseable {
   ReconnectingAdmin(
       Supplier<Admin> clientFactory,
       Duration responseTimeout,
-      Duration requestTimeout,
+      Duration callTimeout,
       LongSupplier nanoTime) {
     this.clientFactory = clientFactory;
     this.responseTimeoutNanos = responseTimeout.toNanos();
-    this.requestTimeoutNanos = requestTimeout.toNanos();
+    this.callTimeoutNanos = callTimeout.toNanos();
     this.nanoTime = nanoTime;
     this.current = Client.of(clientFactory.get());
     this.lastResponseCount = current.responseCount();
@@ -96,7 +99,7 @@ public final class ReconnectingAdmin implements AutoCloseable {
       return new ReconnectingAdmin(
           () -> Admin.create(settings.get()),
           ClientTimeouts.perBrokerTimeout(requestTimeout),
-          requestTimeout,
+          new RetryPolicy(requestTimeout).limit(),
           System::nanoTime);
     } catch (KafkaException e) {
       Throwable cause = e;
@@ -117,7 +120,8 @@ public final class ReconnectingAdmin implements AutoCloseable {
     synchronized (lock) {
       long now = nanoTime.getAsLong();
       while (!replacedClients.isEmpty()
-          && now - replacedClients.peek().atNanos() > requestTimeoutNanos) {
+          && (replacedClients.size() > MAX_REPLACED_CLIENTS
+              || now - replacedClients.peek().atNanos() > callTimeoutNanos)) {
         clientsToClose.add(replacedClients.remove().admin());
       }
       shouldReplace = isUnresponsive(now) && !replacementInProgress && !closed;

@@ -131,9 +131,14 @@ final class LogViews {
    * nothing if the partition is read from a peer.
    */
   void requireConfirmed(TopicPartition partition) {
-    if (preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isEmpty()) {
+    if (!isServedByPeer(partition)) {
       reads.requireConfirmed(partition);
     }
+  }
+
+  /** Returns whether a peer is read instead of this node's replica. */
+  boolean isServedByPeer(TopicPartition partition) {
+    return preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isPresent();
   }
 
   private Optional<LogView> preferredPeer(TopicPartition partition, IsolationLevel isolation) {

@@ -235,7 +235,7 @@ public final class PartitionLookups {
       for (K key : keys) {
         TopicPartition partition = partitionOf.apply(key);
         if (rule.isAlways() || predictsNeedForLogEnd(key, partition)) {
-          topic(partition.topic()).defer(partition.partition());
+          defer(partition);
         }
       }
       CompletableFuture<?> confirmation = startConfirmation(options.brokerWait());
@@ -244,6 +244,17 @@ public final class PartitionLookups {
           .completionStage(confirmation)
           .invoke(PartitionLookups.this::applyConfirmation)
           .replaceWithVoid();
+    }
+
+    private void defer(TopicPartition partition) {
+      try {
+        if (topic(partition.topic()).defer(partition.partition())
+            && views().isServedByPeer(partition)) {
+          reads.markServedByPeer(partition);
+        }
+      } catch (WhenceException e) {
+        // The topic was just deleted. The search reports the failure.
+      }
     }
 
     private boolean predictsNeedForLogEnd(K key, TopicPartition partition) {

@@ -1,5 +1,6 @@
 package io.whence.lookup;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
 import io.whence.model.Outcome;
@@ -12,6 +13,8 @@ import io.whence.source.PartitionsByTopic;
 import io.whence.source.TopicInfo;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -58,6 +61,7 @@ public final class PartitionReads {
   /** The confirmation that was started. It is reset to null when another partition is deferred. */
   private @Nullable CompletableFuture<Map<TopicPartition, WhenceException>> confirmation;
 
+  private @Nullable Set<TopicPartition> servedByPeers;
   private @Nullable Boolean warming;
   private @Nullable SnapshotTable snapshots;
 
@@ -324,9 +328,38 @@ public final class PartitionReads {
     if (confirmation == null) {
       PartitionsByTopic partitions = new PartitionsByTopic();
       topics.values().forEach(topic -> topic.addDeferredTo(partitions));
-      confirmation = source.replication().catchUp(partitions, wait).subscribeAsCompletionStage();
+      confirmation = catchUp(partitions, wait).subscribeAsCompletionStage();
     }
     return confirmation;
+  }
+
+  /** Keeps the confirmation from waiting for a replica that a peer will stand in for. */
+  void markServedByPeer(TopicPartition partition) {
+    if (servedByPeers == null) {
+      servedByPeers = new HashSet<>();
+    }
+    servedByPeers.add(partition);
+  }
+
+  private Uni<Map<TopicPartition, WhenceException>> catchUp(
+      Collection<TopicPartition> partitions, BrokerWait wait) {
+    Set<TopicPartition> routed = servedByPeers;
+    if (routed == null) {
+      return source.replication().catchUp(partitions, wait);
+    }
+    List<TopicPartition> local =
+        partitions.stream().filter(each -> !routed.contains(each)).toList();
+    return Uni.combine()
+        .all()
+        .unis(
+            source.replication().catchUp(local, wait),
+            source.replication().catchUp(routed, wait.withoutRetries()))
+        .with(
+            (localFailures, routedFailures) -> {
+              Map<TopicPartition, WhenceException> failures = new HashMap<>(localFailures);
+              failures.putAll(routedFailures);
+              return failures;
+            });
   }
 
   /** See {@link PartitionLookups#applyConfirmation}. */

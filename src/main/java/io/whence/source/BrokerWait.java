@@ -6,6 +6,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,21 +25,31 @@ import java.util.function.Supplier;
  * @param permits limits the number of concurrent waits across all calls
  * @param continuationExecutor runs the code that follows a wait (the continuation), to keep that
  *     code off the Kafka client's network thread
+ * @param mayRetry whether {@link #backOff} allows retries
  */
 public record BrokerWait(
     Cancellation cancellation,
     Executor executor,
     Semaphore permits,
-    Executor continuationExecutor) {
+    Executor continuationExecutor,
+    boolean mayRetry) {
   private static final long POLL_MS = 10;
 
+  /** The permits that {@link #backOff} leaves for calls whose partitions are healthy. */
+  private static final int RESERVED_PERMITS = 64;
+
   public BrokerWait(Cancellation cancellation, Executor executor, Semaphore permits) {
-    this(cancellation, executor, permits, executor);
+    this(cancellation, executor, permits, executor, true);
   }
 
   /** Returns a copy that resumes on an event loop. Use it only if the continuation never blocks. */
   public BrokerWait resumingOn(Executor loop) {
-    return new BrokerWait(cancellation, executor, permits, loop);
+    return new BrokerWait(cancellation, executor, permits, loop, mayRetry);
+  }
+
+  /** Returns a copy for a request that has an alternative to waiting for an election. */
+  public BrokerWait withoutRetries() {
+    return new BrokerWait(cancellation, executor, permits, continuationExecutor, false);
   }
 
   /**
@@ -85,6 +96,20 @@ public record BrokerWait(
   /** Completes on {@link #continuationExecutor} after a retry backoff. */
   public Uni<Void> pause(Duration delay) {
     return after(new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS));
+  }
+
+  /**
+   * Like {@link #pause}, but holds a permit, which bounds the number of calls that wait for an
+   * election. Emits false immediately if the call may not retry or too few permits are free.
+   */
+  public Uni<Boolean> backOff(Duration delay) {
+    if (!mayRetry || permits.availablePermits() <= RESERVED_PERMITS) {
+      return Uni.createFrom().item(false);
+    }
+    return await(delay, CompletableFuture<Void>::new, List::of)
+        .replaceWith(true)
+        .onFailure(BrokerWait::isOverloaded)
+        .recoverWithItem(false);
   }
 
   private Uni<Void> resumeAfter(CompletableFuture<?> event, Runnable onWake) {

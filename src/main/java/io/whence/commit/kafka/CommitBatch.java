@@ -17,7 +17,7 @@ final class CommitBatch implements Supplier<Boolean> {
   private static final int MAX_COMMITS = 128;
 
   private final CommitExecutor commitExecutor;
-  private final Duration timeout;
+  private final Duration minTimeout;
   private final List<PendingCommit> commits = new ArrayList<>();
 
   /**
@@ -28,9 +28,14 @@ final class CommitBatch implements Supplier<Boolean> {
 
   private long bytes;
 
-  CommitBatch(PendingCommit first, CommitExecutor executor, Duration timeout) {
+  /** The latest deadline of the commits. The batch runs for at least {@link #minTimeout}. */
+  private Deadline deadline;
+
+  CommitBatch(
+      PendingCommit first, CommitExecutor executor, Duration minTimeout, Deadline deadline) {
     this.commitExecutor = executor;
-    this.timeout = timeout;
+    this.minTimeout = minTimeout;
+    this.deadline = deadline;
     commits.add(first);
     mergeable =
         executor.usesTransaction(first.request()) && first.request().partitionCounts().isEmpty();
@@ -62,6 +67,7 @@ final class CommitBatch implements Supplier<Boolean> {
       return false;
     }
     bytes += next.bytes;
+    deadline = deadline.orLater(next.deadline);
     return commits.add(commit);
   }
 
@@ -70,7 +76,7 @@ final class CommitBatch implements Supplier<Boolean> {
   public Boolean get() {
     List<PendingCommit> started = commits.stream().filter(PendingCommit::start).toList();
     if (!started.isEmpty()) {
-      commitExecutor.commit(started, Deadline.in(timeout));
+      commitExecutor.commit(started, deadline.orLater(Deadline.in(minTimeout)));
     }
     return !started.isEmpty();
   }

@@ -12,7 +12,9 @@ import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.GroupReadResult;
+import io.whence.commit.Membership;
 import io.whence.commit.OffsetChange;
+import io.whence.commit.ShareOffset;
 import io.whence.commit.SharedState;
 import io.whence.commit.kafka.cluster.CommitCall;
 import io.whence.commit.kafka.cluster.CommitForwarder;
@@ -22,6 +24,7 @@ import io.whence.commit.kafka.cluster.StateTopic;
 import io.whence.commit.kafka.cluster.StateTopicSetup;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.kafka.protocol.commit.ProtocolClient;
@@ -31,6 +34,7 @@ import io.whence.model.KafkaWait;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -45,8 +49,8 @@ import org.apache.kafka.common.KafkaException;
 /**
  * Reads, commits and deletes the consumer group offsets of a Kafka cluster. Offsets are not cached;
  * every read goes to the group's coordinator. Commits and deletions of one group run sequentially
- * on the executor, in call order. Every wait is bounded by the request timeout, and work that is
- * cancelled while queued never starts.
+ * on the executor, in call order. Every wait is bounded by the {@link RetryPolicy}, and work that
+ * is cancelled while queued never starts.
  *
  * <p>A guarded commit is a commit with preconditions, such as an expected offset. It runs as a
  * compare-and-set in a Kafka transaction; see {@link GuardedCommit}. A transaction of another
@@ -70,6 +74,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final GroupQueues queues;
   private final RequestIdCache requestIds;
   private final GroupFailures failures;
+  private final CoordinatorRetries retries;
 
   private final GroupDirectory directory;
   private final ProtocolClient client;
@@ -92,6 +97,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     queues = new GroupQueues(options.executor());
     requestIds = new RequestIdCache(options.requestCacheLimits(), options.clock());
     failures = new GroupFailures(options.source());
+    retries = new CoordinatorRetries(options.retries());
 
     directory =
         new GroupDirectory(
@@ -167,7 +173,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
             sharing.cluster().stateTopic(),
             limits(options, sharing).longestTtl());
     return new StateTopic(
-        setup, client, options.clock(), options.executor(), options.requestTimeout(), sharing);
+        setup, client, options.clock(), options.executor(), options.retries().limit(), sharing);
   }
 
   private static CommitForwarder forwarder(
@@ -181,7 +187,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
         options.requestCacheLimits().window(),
         options.requestCacheLimits().limit(),
         sharing.planTtl(),
-        options.requestTimeout());
+        options.retries().limit());
   }
 
   private static ReconnectingAdmin admin(
@@ -235,8 +241,15 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   @Override
   public Uni<FetchedGroups> fetch(Collection<String> groups, BrokerWait wait) {
-    return new GroupFetch(readAdmin, options.requestTimeout(), wait)
-        .run(groups.stream().distinct().toList())
+    return retries
+        .read(groups, wait, (names, timeout) -> fetchOnce(names, timeout, wait))
+        .map(results -> results::apply);
+  }
+
+  private Uni<Function<String, Optional<Group>>> fetchOnce(
+      List<String> groups, Duration timeout, BrokerWait wait) {
+    return new GroupFetch(readAdmin, timeout, wait)
+        .run(groups)
         .map(
             fetched ->
                 name -> {
@@ -250,18 +263,32 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   @Override
   public Uni<Collection<Group>> fetchAll(String prefix, BrokerWait wait) {
-    return directory.groups(prefix, deadline(), wait);
+    return retries.list(wait, deadline -> directory.groups(prefix, deadline, wait));
   }
 
   @Override
   public Uni<FetchedShareGroups> fetchShareGroups(Collection<String> groups, BrokerWait wait) {
-    return new ShareGroupFetch(readAdmin, failures).run(groups, deadline(), wait);
+    ShareGroupFetch fetch = new ShareGroupFetch(readAdmin, failures);
+    return retries
+        .<List<ShareOffset>>read(
+            groups,
+            wait,
+            (names, timeout) ->
+                fetch.run(names, Deadline.in(timeout), wait).map(fetched -> fetched::offsets))
+        .map(results -> results::apply);
   }
 
   @Override
   public Uni<DescribedGroups> describe(Collection<String> groups, BrokerWait wait) {
-    return new GroupDescriber(readAdmin, deadline(), wait)
-        .run(List.copyOf(groups))
+    return retries
+        .read(groups, wait, (names, timeout) -> describeOnce(names, timeout, wait))
+        .map(results -> results::apply);
+  }
+
+  private Uni<Function<String, Optional<Membership>>> describeOnce(
+      List<String> groups, Duration timeout, BrokerWait wait) {
+    return new GroupDescriber(readAdmin, Deadline.in(timeout), wait)
+        .run(groups)
         .map(
             described ->
                 name -> {
@@ -352,12 +379,15 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   private CompletableFuture<CommitCall.Result> enqueue(CommitCall call, Cancellation cancellation) {
     String group = call.request().group();
-    PendingCommit commit = new PendingCommit(call, withQueueTimeout(group, cancellation));
-    CommitBatch batch = new CommitBatch(commit, commits, options.requestTimeout());
-    return commit.outcomeAfter(
-        queues
-            .merge(group, queued -> queued instanceof CommitBatch last && last.tryMerge(batch))
-            .orElseGet(() -> queues.run(group, batch)));
+    Deadline deadline = retries.writeDeadline(group, cancellation);
+    PendingCommit commit = new PendingCommit(call, withQueueTimeout(group, deadline, cancellation));
+    CommitBatch batch = new CommitBatch(commit, commits, options.requestTimeout(), deadline);
+    return retries.track(
+        group,
+        commit.outcomeAfter(
+            queues
+                .merge(group, queued -> queued instanceof CommitBatch last && last.tryMerge(batch))
+                .orElseGet(() -> queues.run(group, batch))));
   }
 
   /**
@@ -387,18 +417,21 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   private <T> CompletableFuture<T> runQueued(
       String group, Cancellation cancellation, Function<Deadline, T> work) {
-    Cancellation queueCancellation = withQueueTimeout(group, cancellation);
-    return queues.run(
+    Deadline deadline = retries.writeDeadline(group, cancellation);
+    Cancellation queueCancellation = withQueueTimeout(group, deadline, cancellation);
+    return retries.track(
         group,
-        () -> {
-          queueCancellation.check();
-          return work.apply(deadline());
-        });
+        queues.run(
+            group,
+            () -> {
+              queueCancellation.check();
+              return work.apply(deadline.orLater(deadline()));
+            }));
   }
 
-  /** Returns a cancellation that also fires once work has been queued for the request timeout. */
-  private Cancellation withQueueTimeout(String group, Cancellation cancellation) {
-    Deadline queueDeadline = deadline();
+  /** Returns a cancellation that also fires at the deadline for queued work. */
+  private static Cancellation withQueueTimeout(
+      String group, Deadline queueDeadline, Cancellation cancellation) {
     return () -> {
       cancellation.check();
       if (queueDeadline.isExpired()) {

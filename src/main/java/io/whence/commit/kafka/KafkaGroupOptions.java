@@ -1,5 +1,6 @@
 package io.whence.commit.kafka;
 
+import io.whence.kafka.RetryPolicy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -54,5 +55,9 @@ public record KafkaGroupOptions(
   /** Returns a source's default transactional ID prefix. */
   public static String defaultTransactionPrefix(String source) {
     return "whence-" + source + "-";
+  }
+
+  RetryPolicy retries() {
+    return new RetryPolicy(requestTimeout);
   }
 }

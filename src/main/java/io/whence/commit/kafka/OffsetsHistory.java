@@ -129,7 +129,7 @@ final class OffsetsHistory {
     consumer.assign(List.of(partition));
     consumer.seekToBeginning(List.of(partition));
     Deadline openTransactionDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
-    Deadline progressDeadline = Deadline.in(options.requestTimeout());
+    Deadline progressDeadline = Deadline.in(options.retries().limit());
     for (long position = 0; position < highWatermark; ) {
       cancellation.check();
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT).records(partition)) {
@@ -139,7 +139,7 @@ final class OffsetsHistory {
       position = consumer.position(partition, timeout(cancellation));
       if (position > previousPosition) {
         openTransactionDeadline = Deadline.in(OPEN_TRANSACTION_WAIT);
-        progressDeadline = Deadline.in(options.requestTimeout());
+        progressDeadline = Deadline.in(options.retries().limit());
       } else if (position >= lastStableOffset && openTransactionDeadline.isExpired()) {
         return changes; // An open transaction blocks the remaining records.
       } else if (progressDeadline.isExpired()) {
@@ -149,10 +149,10 @@ final class OffsetsHistory {
     return changes;
   }
 
-  /** Returns the timeout of one broker request. */
+  /** Returns how long the consumer may retry one broker request. */
   private Duration timeout(Cancellation cancellation) {
     long remainingNanos = Math.max(MIN_TIMEOUT.toNanos(), cancellation.remainingNanos());
-    return Duration.ofNanos(Math.min(remainingNanos, options.requestTimeout().toNanos()));
+    return Duration.ofNanos(Math.min(remainingNanos, options.retries().limit().toNanos()));
   }
 
   /**

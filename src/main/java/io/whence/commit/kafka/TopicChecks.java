@@ -166,7 +166,9 @@ final class TopicChecks {
       }
     }
     if (!rangeCheckedPartitions.isEmpty()) {
-      LogBoundsRequests bounds = new LogBoundsRequests(rangeCheckedPartitions, deadline);
+      // Leave time to commit the other entries if a leader does not respond.
+      Deadline boundsDeadline = deadline.within(deadline.remaining().multipliedBy(4).dividedBy(5));
+      LogBoundsRequests bounds = new LogBoundsRequests(rangeCheckedPartitions, boundsDeadline);
       for (int i = 0; i < prechecks.size(); i++) {
         if (prechecks.get(i).rejection() == null && !entries.get(i).allowOutOfRange()) {
           prechecks.set(i, bounds.addTo(prechecks.get(i)));

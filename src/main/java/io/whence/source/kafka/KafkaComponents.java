@@ -3,6 +3,7 @@ package io.whence.source.kafka;
 import io.whence.cluster.Cluster;
 import io.whence.decode.EventTimeSetting;
 import io.whence.kafka.Bandwidth;
+import io.whence.kafka.Retries;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.fetch.FetchLimits;
 import io.whence.kafka.protocol.fetch.ReplicaFetcher;
@@ -60,7 +61,9 @@ final class KafkaComponents {
   private final DownloadLedger downloads = new DownloadLedger(System::nanoTime);
   final RecordReads recordReads;
   final LeaderClient leaders;
-  final LogEndClient logEnds;
+  private final LogEndClient logEnds;
+  final Confirmations confirmations;
+  final Retries<String> topicRetries;
   private final SourceTasks tasks;
   private final ReplicaFetchers fetchers;
   private final StartOffsets configuredStart;
@@ -120,6 +123,8 @@ final class KafkaComponents {
     this.earliestStart = startOffsets(new StartPoint.Earliest());
     this.resolver = new StartOffsetResolver(admin, configuredStart, fetchers, tasks);
     this.topics = newTopicCache();
+    this.confirmations = new Confirmations(topics, logEnds, admin, options.timing().retries());
+    this.topicRetries = new Retries<>(options.timing().retries());
     this.filter = new TopicFilter(name, options.topics(), membership);
     this.refresh = newRefresh();
     this.compactions =

@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.Retries;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -9,12 +10,9 @@ import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
 import io.whence.source.KafkaStatistics;
 import io.whence.source.MetadataCheck;
-import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReplicaProgress;
 import io.whence.source.Replication;
 import io.whence.source.TopicChange;
-import io.whence.source.kafka.replica.CatchUp;
-import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.write.TopicChangeWaiter;
 import java.time.Duration;
 import java.util.Collection;
@@ -22,19 +20,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /** The {@link Replication} of a Kafka source. Thread-safe. */
 record KafkaReplication(KafkaComponents components) implements Replication {
-  /** Waits for at most half of the timeout, to leave time for the rest of the request. */
+  /**
+   * Each attempt waits for at most half of the timeout, to leave time for the rest of the request.
+   */
   @Override
   public Uni<Map<String, WhenceException>> checkTopics(
       Collection<String> names, MetadataCheck check, BrokerWait wait) {
-    return components.metadataChecks.check(
-        names,
-        check,
-        components.options.timing().brokerTimeout(wait.cancellation()).dividedBy(2),
-        wait);
+    Retries.Attempt<String> attempt =
+        (topics, timeout) ->
+            components.metadataChecks.check(topics, check, timeout.dividedBy(2), wait);
+    return check.required()
+        ? components.topicRetries.run(names, wait.cancellation(), wait::backOff, attempt)
+        : attempt.run(names, components.options.timing().brokerTimeout(wait.cancellation()));
   }
 
   @Override
@@ -71,34 +71,7 @@ record KafkaReplication(KafkaComponents components) implements Replication {
   @Override
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
-    CatchUp catchUp =
-        new CatchUp(
-            components.logEnds::submit,
-            components.admin,
-            components.options.timing().brokerTimeout(wait.cancellation()),
-            wait);
-    PartitionsByTopic.of(partitions)
-        .forEachTopic((topic, numbers) -> addToCatchUp(catchUp, topic, numbers));
-    return catchUp.confirm();
-  }
-
-  private void addToCatchUp(CatchUp catchUp, String topic, int[] partitions) {
-    // When a partition moves to another node, its replica is "released": it stays open only for
-    // running requests. The replica is first added to the released replicas and then removed from
-    // its topic. Reading the topic before the released replicas therefore ensures that the replica
-    // is found in at least one of them.
-    Optional<FollowedTopic> replicatedTopic = components.topics.find(topic);
-    IntStream.Builder unreleased = components.topics.hasReleased() ? IntStream.builder() : null;
-    for (int i = 0; unreleased != null && i < partitions.length; i++) {
-      int partition = partitions[i];
-      components
-          .topics
-          .released(new TopicPartition(topic, partition))
-          .ifPresentOrElse(catchUp::add, () -> unreleased.add(partition));
-    }
-    replicatedTopic.ifPresent(
-        replicas ->
-            catchUp.add(replicas, unreleased == null ? partitions : unreleased.build().toArray()));
+    return components.confirmations.confirm(partitions, wait);
   }
 
   @Override

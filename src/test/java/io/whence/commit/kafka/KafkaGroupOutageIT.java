@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.whence.commit.CommitReply;
+import io.whence.kafka.RetryPolicy;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -29,11 +30,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Calls end within the request timeout during an outage, and succeed again after it. */
+/** Calls end within the retry limit during an outage, and succeed again after it. */
 @Tag(Tags.ENDURANCE)
 class KafkaGroupOutageIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration LIMIT = TIMEOUT.plusSeconds(10);
+  private static final Duration LIMIT = new RetryPolicy(TIMEOUT).limit().plusSeconds(10);
   private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(60);
 
   @Test

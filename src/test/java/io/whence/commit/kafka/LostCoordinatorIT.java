@@ -72,7 +72,7 @@ class LostCoordinatorIT {
         new KafkaGroupOptions(
             "prod",
             Map.of("bootstrap.servers", cluster.bootstrapServers()),
-            Duration.ofSeconds(20),
+            Duration.ofSeconds(4),
             InstantSource.system(),
             worker,
             KafkaGroupOptions.defaultTransactionPrefix("prod"),

@@ -50,14 +50,14 @@ public final class ResultStore {
    * @param planTtl how long an offset reset plan stays valid
    */
   public record Limits(
-      Duration requestWindow, int maxRequests, Duration planTtl, Duration requestTimeout) {
+      Duration requestWindow, int maxRequests, Duration planTtl, Duration commitTimeout) {
     /**
      * Returns how long a call's result is kept. The result must remain available for as long as
      * another node could still run the forwarded call. The duration includes a margin for clock
      * skew.
      */
     private Duration callResultTtl() {
-      return CommitForwarder.MAX_AGE.multipliedBy(2).plus(requestTimeout.multipliedBy(3));
+      return CommitForwarder.MAX_AGE.multipliedBy(2).plus(commitTimeout.multipliedBy(3));
     }
 
     public Duration longestTtl() {

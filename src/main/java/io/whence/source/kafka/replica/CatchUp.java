@@ -261,7 +261,10 @@ public final class CatchUp {
           ErrorReason.LEADER_UNAVAILABLE,
           "did not reach the leader's offset "
               + end.offset()
-              + " in time; retry, or check the fetch rate");
+              + " in time"
+              + (partition.isThrottled()
+                  ? ": " + FollowedPartition.THROTTLED
+                  : "; retry, or check the fetch rate"));
     }
   }
 

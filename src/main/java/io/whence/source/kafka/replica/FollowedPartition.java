@@ -35,6 +35,8 @@ public final class FollowedPartition implements PartitionFeed {
 
   private static final long REAPPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  static final String THROTTLED = "the broker is throttling fetches; raise this client's quota";
+
   private final KafkaPartition id;
   private final Bandwidth catchUpLimit;
   private final boolean backlogOnly;
@@ -62,6 +64,10 @@ public final class FollowedPartition implements PartitionFeed {
 
   private volatile long failingSinceNanos;
   private volatile boolean throttled;
+
+  /** When the broker last throttled a fetch, or the replica was opened. */
+  private volatile long throttledNanos = System.nanoTime();
+
   private volatile long awaitedOffset = -1;
   private volatile Runnable fetcherWakeup = () -> {};
 
@@ -173,6 +179,25 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
+   * Returns for how long the leader has been unavailable, given that a caller has waited {@code
+   * waitedMs} for it in vain. Throttling is not an outage.
+   */
+  public long outageMs(long waitedMs) {
+    long nowNanos = System.nanoTime();
+    long unthrottledMs =
+        throttled
+            ? 0
+            : Math.min(waitedMs, TimeUnit.NANOSECONDS.toMillis(nowNanos - throttledNanos));
+    return state.fault == null
+        ? unthrottledMs
+        : Math.max(unthrottledMs, TimeUnit.NANOSECONDS.toMillis(nowNanos - failingSinceNanos));
+  }
+
+  boolean isThrottled() {
+    return throttled;
+  }
+
+  /**
    * Returns the leader's bounds (log start offset, high watermark and last stable offset) from the
    * last Fetch response, or empty if there has been no response since startup.
    */
@@ -252,7 +277,7 @@ public final class FollowedPartition implements PartitionFeed {
       return ": " + currentFault.message();
     }
     if (throttled) {
-      return ": the broker is throttling fetches; raise this client's quota";
+      return ": " + THROTTLED;
     }
     return lastBounds == null
         ? "; the leader has not responded yet"
@@ -448,6 +473,7 @@ public final class FollowedPartition implements PartitionFeed {
   @Override
   public void throttled() {
     throttled = true;
+    throttledNanos = System.nanoTime();
   }
 
   @Override

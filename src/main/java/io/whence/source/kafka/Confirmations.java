@@ -1,0 +1,81 @@
+package io.whence.source.kafka;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.kafka.Retries;
+import io.whence.kafka.RetryPolicy;
+import io.whence.kafka.protocol.logend.LogEndClient;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import io.whence.source.PartitionsByTopic;
+import io.whence.source.kafka.replica.CatchUp;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.Leaders;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Confirms the log ends of a source's replicas with {@link CatchUp}, and repeats the check for
+ * partitions that are changing their leader or are throttled. Thread-safe.
+ */
+final class Confirmations {
+  private final KafkaTopicCache topics;
+  private final LogEndClient logEnds;
+  private final Leaders leaders;
+  private final Retries<TopicPartition> retries;
+
+  Confirmations(KafkaTopicCache topics, LogEndClient logEnds, Leaders leaders, RetryPolicy policy) {
+    this.topics = topics;
+    this.logEnds = logEnds;
+    this.leaders = leaders;
+    this.retries = new Retries<>(policy, this::isWorthWaitingFor);
+  }
+
+  /** See {@link io.whence.source.Replication#catchUp}. */
+  Uni<Map<TopicPartition, WhenceException>> confirm(
+      Collection<TopicPartition> partitions, BrokerWait wait) {
+    return retries.run(
+        partitions,
+        wait.cancellation(),
+        wait::backOff,
+        (remaining, timeout) -> attempt(remaining, timeout, wait));
+  }
+
+  private Uni<Map<TopicPartition, WhenceException>> attempt(
+      Collection<TopicPartition> partitions, Duration timeout, BrokerWait wait) {
+    CatchUp catchUp = new CatchUp(logEnds::submit, leaders, timeout, wait);
+    PartitionsByTopic.of(partitions).forEachTopic((topic, numbers) -> add(catchUp, topic, numbers));
+    return catchUp.confirm();
+  }
+
+  private void add(CatchUp catchUp, String topic, int[] partitions) {
+    // When a partition moves to another node, its replica is "released": it stays open only for
+    // running requests. The replica is first added to the released replicas and then removed from
+    // its topic. Reading the topic before the released replicas therefore ensures that the replica
+    // is found in at least one of them.
+    Optional<FollowedTopic> replicatedTopic = topics.find(topic);
+    IntStream.Builder unreleased = topics.hasReleased() ? IntStream.builder() : null;
+    for (int i = 0; unreleased != null && i < partitions.length; i++) {
+      int partition = partitions[i];
+      topics
+          .released(new TopicPartition(topic, partition))
+          .ifPresentOrElse(catchUp::add, () -> unreleased.add(partition));
+    }
+    replicatedTopic.ifPresent(
+        replicas ->
+            catchUp.add(replicas, unreleased == null ? partitions : unreleased.build().toArray()));
+  }
+
+  private boolean isWorthWaitingFor(TopicPartition partition, long waitingSinceMs, long nowMs) {
+    FollowedTopic topic = topics.find(partition.topic()).orElse(null);
+    if (topic == null || topic.invalidation() != null || !topic.hasReplica(partition.partition())) {
+      return false;
+    }
+    FollowedPartition replica = topic.partition(partition.partition());
+    return replica.outageMs(nowMs - waitingSinceMs) < retries.policy().limit().toMillis();
+  }
+}
