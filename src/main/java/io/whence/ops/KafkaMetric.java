@@ -158,6 +158,11 @@ enum KafkaMetric implements Metric {
       Kind.COUNTER,
       "Corrupt replicas truncated and refetched. Logged at WARN.",
       "source"),
+  TRUNCATIONS(
+      "whence.kafka.truncations",
+      Kind.COUNTER,
+      "Indexed partitions in which Kafka lost records, as in an unclean election. Logged at WARN.",
+      "source"),
   REMOVED_RECORDS(
       "whence.kafka.removed.records",
       Kind.COUNTER,

@@ -30,6 +30,7 @@ final class ReplicationMetrics implements KafkaEvents {
   private final MeterRegistry registry;
   private final Counter refreshFailures;
   private final Counter repairs;
+  private final Counter truncations;
   private final Counter removedRecords;
   private final Counter taskFailures;
   private final Map<String, FetcherMeters> fetchers = new ConcurrentHashMap<>();
@@ -43,6 +44,7 @@ final class ReplicationMetrics implements KafkaEvents {
     // Register the meters now. Otherwise, Prometheus alerts that use increase() would miss the
     // first event.
     this.refreshFailures = KafkaMetric.REFRESH_FAILURES.counter(registry, source);
+    this.truncations = KafkaMetric.TRUNCATIONS.counter(registry, source);
     this.repairs = KafkaMetric.REPAIRS.counter(registry, source);
     this.removedRecords = KafkaMetric.REMOVED_RECORDS.counter(registry, source);
     this.taskFailures = KafkaMetric.TASK_FAILURES.counter(registry, source);
@@ -185,6 +187,15 @@ final class ReplicationMetrics implements KafkaEvents {
     LOG.warnf(
         "local replica is corrupt, refetching: source=%s partition=%s fromOffset=%d",
         sourceName, partition, fromOffset);
+  }
+
+  @Override
+  public void logTruncated(
+      String sourceName, TopicPartition partition, long previousEnd, long newEnd) {
+    truncations.increment();
+    LOG.warnf(
+        "Kafka truncated a partition: source=%s partition=%s previousEnd=%d newEnd=%d",
+        sourceName, partition, previousEnd, newEnd);
   }
 
   @Override

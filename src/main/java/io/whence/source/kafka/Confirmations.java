@@ -3,7 +3,7 @@ package io.whence.source.kafka;
 import io.smallrye.mutiny.Uni;
 import io.whence.kafka.Retries;
 import io.whence.kafka.RetryPolicy;
-import io.whence.kafka.protocol.logend.LogEndClient;
+import io.whence.kafka.protocol.logend.LogEndBatch;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
@@ -14,8 +14,10 @@ import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.Leaders;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -24,11 +26,15 @@ import java.util.stream.IntStream;
  */
 final class Confirmations {
   private final KafkaTopicCache topics;
-  private final LogEndClient logEnds;
+  private final Consumer<List<LogEndBatch>> logEnds;
   private final Leaders leaders;
   private final Retries<TopicPartition> retries;
 
-  Confirmations(KafkaTopicCache topics, LogEndClient logEnds, Leaders leaders, RetryPolicy policy) {
+  Confirmations(
+      KafkaTopicCache topics,
+      Consumer<List<LogEndBatch>> logEnds,
+      Leaders leaders,
+      RetryPolicy policy) {
     this.topics = topics;
     this.logEnds = logEnds;
     this.leaders = leaders;
@@ -47,7 +53,7 @@ final class Confirmations {
 
   private Uni<Map<TopicPartition, WhenceException>> attempt(
       Collection<TopicPartition> partitions, Duration timeout, BrokerWait wait) {
-    CatchUp catchUp = new CatchUp(logEnds::submit, leaders, timeout, wait);
+    CatchUp catchUp = new CatchUp(logEnds, leaders, timeout, wait);
     PartitionsByTopic.of(partitions).forEachTopic((topic, numbers) -> add(catchUp, topic, numbers));
     return catchUp.confirm();
   }

@@ -123,7 +123,8 @@ final class KafkaComponents {
     this.earliestStart = startOffsets(new StartPoint.Earliest());
     this.resolver = new StartOffsetResolver(admin, configuredStart, fetchers, tasks);
     this.topics = newTopicCache();
-    this.confirmations = new Confirmations(topics, logEnds, admin, options.timing().retries());
+    this.confirmations =
+        new Confirmations(topics, logEnds::submit, admin, options.timing().retries());
     this.topicRetries = new Retries<>(options.timing().retries());
     this.filter = new TopicFilter(name, options.topics(), membership);
     this.refresh = newRefresh();
@@ -313,6 +314,9 @@ final class KafkaComponents {
             hasRateLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
             !hasRateLimit);
     eventIndex.ifPresent(index -> partition.storeEventTime(index.batches(log.partition().topic())));
+    partition.reportTruncationsTo(
+        (previousEnd, newEnd) ->
+            options.resources().events().logTruncated(name, log.partition(), previousEnd, newEnd));
     partition.compaction().restore();
     return partition;
   }

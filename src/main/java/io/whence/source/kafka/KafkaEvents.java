@@ -41,6 +41,12 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
   default void repairStarted(String source, TopicPartition partition, long fromOffset) {}
 
   /**
+   * The leader lost the records from {@code newEnd} to {@code previousEnd}, which a replica had.
+   */
+  default void logTruncated(
+      String source, TopicPartition partition, long previousEnd, long newEnd) {}
+
+  /**
    * Reports how much data the source expects to download from Kafka to complete its index. Called
    * once after startup.
    */

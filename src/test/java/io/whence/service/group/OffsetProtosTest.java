@@ -2,6 +2,7 @@ package io.whence.service.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.Commits;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
@@ -15,16 +16,20 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
+import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceKind;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.StubLogSource;
+import io.whence.v1.GroupQuery;
 import io.whence.v1.OffsetResult;
 import io.whence.v1.OffsetStatus;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +44,9 @@ class OffsetProtosTest {
   @TempDir private Path directory;
   private FollowedLog log;
   private boolean ready = true;
+
+  /** A confirmation replicates the records up to this offset. */
+  private int leaderEnd;
 
   /**
    * Writes 100 records in leader epoch 3, and truncates the log to offset 80 in epoch 4
@@ -104,6 +112,23 @@ class OffsetProtosTest {
     assertThat(result.getCommitted().getNextOffset()).isEqualTo(100);
   }
 
+  @Test
+  void truncatedPartitionWithoutNewRecords_reportsTruncatedStatus() throws IOException {
+    log.truncateTo(TRUNCATION_OFFSET);
+
+    OffsetResult result = status(100, 3);
+
+    assertThat(result.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_TRUNCATED);
+    assertThat(result.getSafeNextOffset()).isEqualTo(TRUNCATION_OFFSET);
+  }
+
+  @Test
+  void commitAheadOfALaggingReplica_statusIsCurrent() {
+    leaderEnd = 160;
+
+    assertThat(status(160, 4).getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
+  }
+
   private OffsetResult status(long nextOffset, int leaderEpoch) {
     CommittedOffset committed =
         new CommittedOffset(nextOffset, leaderEpoch, "", 0, -1, null, -1, -1);
@@ -115,7 +140,11 @@ class OffsetProtosTest {
               throw new UnsupportedOperationException("no test commits");
             });
     CallScope scope = groups.scope("FetchOffset", CallListener.NOOP);
-    return new OffsetProtos(scope, new OneLog(), groups, 0).of(group, "t", 0);
+    OneLog source = new OneLog();
+    List<GroupQuery> queries = List.of(GroupQuery.newBuilder().setGroup("g").build());
+    EpochEndOffsets epochEnds =
+        EpochEndOffsets.load(scope, source, queries, groups::group).await().indefinitely();
+    return new OffsetProtos(scope, source, groups, 0, epochEnds).of(group, "t", 0);
   }
 
   /** A source whose only partition is followed. */
@@ -127,6 +156,22 @@ class OffsetProtosTest {
     @Override
     public SourceKind kind() {
       return SourceKind.KAFKA;
+    }
+
+    @Override
+    public boolean isFollower() {
+      return true;
+    }
+
+    @Override
+    public Uni<Map<TopicPartition, WhenceException>> catchUp(
+        Collection<TopicPartition> partitions, BrokerWait wait) {
+      try {
+        append((int) log.snapshot().highWatermark(), leaderEnd, 4);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return Uni.createFrom().item(Map.of());
     }
 
     @Override

@@ -76,6 +76,17 @@ public final class FollowedPartition implements PartitionFeed {
 
   private volatile FetchProgress fetchProgress = new FetchProgress(0, 0);
 
+  private volatile TruncationListener truncationListener = (previousEnd, newEnd) -> {};
+
+  /** The log end before a divergence or reset that has not been reported yet, or -1. */
+  private volatile long endBeforeTruncation = -1;
+
+  /** Receives the end offsets before and after Kafka lost records that the replica had. */
+  @FunctionalInterface
+  public interface TruncationListener {
+    void truncated(long previousEnd, long newEnd);
+  }
+
   /** Creates a replica without a bandwidth limit. */
   public FollowedPartition(
       String source,
@@ -133,6 +144,11 @@ public final class FollowedPartition implements PartitionFeed {
 
   public FollowedLog log() {
     return log;
+  }
+
+  /** Sets the listener, which runs on the fetcher's thread. Call it before the first fetch. */
+  public void reportTruncationsTo(TruncationListener listener) {
+    truncationListener = listener;
   }
 
   /**
@@ -359,6 +375,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void fetched(ByteBuffer batches, FetchedBounds bounds) {
+    reportTruncation();
     applyChange(
         () -> {
           log.advanceLogStartOffset(Math.min(bounds.logStartOffset(), log.position().nextOffset()));
@@ -371,6 +388,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void unchanged(FetchedBounds lastBounds) {
+    reportTruncation();
     if (isRecentlyApplied(lastBounds)) {
       if (state.markCaughtUp(lastBounds.asOfNanos())) {
         log.notifyWatchers();
@@ -478,6 +496,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void diverged(int leaderEpoch, long endOffset) {
+    endBeforeTruncation = Math.max(endBeforeTruncation, endOffset());
     state.countTruncation();
     applyChange(() -> log.truncateTo(Math.min(endOffset, log.endOffset(leaderEpoch))));
   }
@@ -485,8 +504,24 @@ public final class FollowedPartition implements PartitionFeed {
   /** Resets the replica because its fetch offset is outside the leader's log range. */
   @Override
   public void outOfRange() {
+    endBeforeTruncation = Math.max(endBeforeTruncation, endOffset());
     state.markNotCaughtUp();
     resetOffsetLookup.lookUp(this, startPosition -> pendingChange.set(() -> moveTo(startPosition)));
+  }
+
+  /**
+   * Reports a truncation once the leader accepts the fetch position again, because finding the
+   * divergence point can take several steps. A reset after retention moves the end forwards
+   * instead.
+   */
+  private void reportTruncation() {
+    long previousEnd = endBeforeTruncation;
+    if (previousEnd >= 0) {
+      endBeforeTruncation = -1;
+      if (endOffset() < previousEnd) {
+        truncationListener.truncated(previousEnd, endOffset());
+      }
+    }
   }
 
   /** Schedules a truncation and refetch. Returns false if another change is pending. */

@@ -12,11 +12,8 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
@@ -39,14 +36,7 @@ class ReplicaFetcherTest {
   private ReplicaFetcher fetcher;
 
   private void start(PartitionFeed... feeds) {
-    // The first thread is the I/O thread. The second is the feed worker, which the clock waits for
-    // through the barrier below.
-    Iterator<ThreadFactory> threads =
-        List.<ThreadFactory>of(cluster.threads(), Thread::new).iterator();
-    fetcher =
-        ReplicaFetcher.start(
-            "test", clients, FetchLimits.DEFAULT, task -> threads.next().newThread(task), events);
-    cluster.addBarrier(() -> fetcher.whenDelivered().toCompletableFuture().join());
+    fetcher = ScriptedFetcher.start(cluster, clients, events);
     Stream.of(feeds).forEach(fetcher::follow);
   }
 
