@@ -44,6 +44,11 @@ record BootstrapServers(List<HostAndPort> addresses) {
     }
   }
 
+  BootstrapServers without(List<HostAndPort> excluded) {
+    return new BootstrapServers(
+        addresses.stream().filter(address -> !excluded.contains(address)).toList());
+  }
+
   @Override
   public String toString() {
     return addresses.stream().map(HostAndPort::toString).collect(Collectors.joining(","));

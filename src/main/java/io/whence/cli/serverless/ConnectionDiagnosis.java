@@ -11,9 +11,11 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Diagnoses a failed connection to a Kafka cluster, which the Kafka client reports only as a
@@ -25,16 +27,29 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
   private static final int MAX_BROKERS_IN_MESSAGE = 3;
 
   /**
-   * Probes the brokers and returns an exception that explains the connection failure. Returns empty
-   * if no problem is found, in which case the cluster may just be slow.
+   * The outcome of the probes.
+   *
+   * @param failure explains why the cluster is unreachable; empty if it may just be slow
+   * @param hung the bootstrap servers that did not respond, although another one did
+   */
+  record Result(Optional<BrokerUnreachableException> failure, List<HostAndPort> hung) {}
+
+  /**
+   * Probes the bootstrap servers.
    *
    * @param timedOut whether the Kafka client has already timed out, in which case a slow broker
    *     counts as unreachable
+   * @param clientIsWaiting whether to probe further servers after one has responded
    */
-  Optional<BrokerUnreachableException> run(boolean timedOut) {
+  Result run(boolean timedOut, BooleanSupplier clientIsWaiting) {
     List<String> connectFailures = new ArrayList<>();
     List<String> probeFailures = new ArrayList<>();
+    List<HostAndPort> silent = new ArrayList<>();
+    Map<HostAndPort, List<BootstrapProbe.Broker>> responses = new LinkedHashMap<>();
     for (HostAndPort address : bootstrap.addresses()) {
+      if (!responses.isEmpty() && !clientIsWaiting.getAsBoolean()) {
+        break;
+      }
       Optional<String> failure = connect(address, false);
       if (failure.isPresent()) {
         connectFailures.add(address + " (" + failure.get() + ")");
@@ -42,10 +57,34 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
       }
       BootstrapProbe.Result result =
           BootstrapProbe.run(settings, address.getHost(), address.getPort(), PROBE_TIMEOUT);
-      if (result.problem().isEmpty()) {
-        return checkAdvertised(address, result.brokers(), timedOut);
+      if (result.problem().isPresent()) {
+        probeFailures.add(address + " " + result.problem().get());
+      } else if (result.brokers().isEmpty()) {
+        silent.add(address);
+      } else {
+        responses.put(address, result.brokers());
       }
-      probeFailures.add(address + " " + result.problem().get());
+    }
+    return responses.entrySet().stream()
+        .findFirst()
+        .map(
+            first ->
+                new Result(checkAdvertised(first.getKey(), first.getValue(), timedOut), silent))
+        .orElseGet(
+            () -> new Result(explain(silent, probeFailures, connectFailures, timedOut), List.of()));
+  }
+
+  private static Optional<BrokerUnreachableException> explain(
+      List<HostAndPort> silent,
+      List<String> probeFailures,
+      List<String> connectFailures,
+      boolean timedOut) {
+    if (!silent.isEmpty()) {
+      return Optional.of(
+              new BrokerUnreachableException(
+                  "Kafka at " + new BootstrapServers(silent) + " does not respond",
+                  "Check that broker and the network path to it, or add other brokers to --bootstrap-server."))
+          .filter(unused -> timedOut);
     }
     return Optional.of(
         probeFailures.isEmpty()

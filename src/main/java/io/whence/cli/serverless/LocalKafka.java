@@ -1,6 +1,7 @@
 package io.whence.cli.serverless;
 
 import com.google.common.base.Suppliers;
+import com.google.common.net.HostAndPort;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.BrokerUnreachableException;
 import io.whence.commit.kafka.KafkaGroupOffsets;
@@ -20,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +47,7 @@ final class LocalKafka implements LocalSource {
   private static final long SMALL_HEAP_BYTES = 640L << 20;
 
   private final String name;
-  private final BootstrapServers bootstrap;
+  private final Consumer<String> warnings;
 
   private final Duration requestTimeout;
 
@@ -57,6 +59,9 @@ final class LocalKafka implements LocalSource {
   private @Nullable KafkaGroupOffsets groups;
   private boolean writable;
 
+  /** The bootstrap servers that have not been found to hang. */
+  private BootstrapServers bootstrap;
+
   LocalKafka(
       String name,
       BootstrapServers bootstrap,
@@ -65,6 +70,7 @@ final class LocalKafka implements LocalSource {
       Consumer<String> warnings) {
     this.name = name;
     this.bootstrap = bootstrap;
+    this.warnings = warnings;
     settings = Suppliers.memoize(() -> CommandSettings.of(fileSettings, bootstrap, warnings));
     // One gRPC call can require several broker requests, so each broker request gets a third of
     // the call's timeout.
@@ -76,16 +82,14 @@ final class LocalKafka implements LocalSource {
       throws InterruptedException {
     KafkaClassLoading.await();
     probeIfHeapIsSmall();
-    FirstTopicListing listing = new FirstTopicListing();
     try {
-      KafkaSource opened = KafkaSource.open(name, options(topics, threads, listing));
-      source = opened;
+      KafkaSource opened = openSource(topics, threads);
       if (withGroups) {
         groups =
             KafkaGroupOffsets.open(
                 new KafkaGroupOptions(
                     name,
-                    settings.get(),
+                    settingsFor(opened.clients().knownServers().orElse(bootstrap.toString())),
                     requestTimeout,
                     Clock.systemUTC(),
                     threads.workers,
@@ -94,7 +98,7 @@ final class LocalKafka implements LocalSource {
                 opened.clients(),
                 Optional.empty());
       }
-      listing.await(opened);
+
       return new OpenSources(
           new SourceCatalog(List.of(opened)), groups == null ? Map.of() : Map.of(name, groups));
     } catch (IllegalArgumentException | IOException e) {
@@ -108,11 +112,38 @@ final class LocalKafka implements LocalSource {
     }
   }
 
+  /**
+   * Opens the source and waits for its topics. The admin client does not leave a bootstrap server
+   * that hangs, so the source is then opened again without that server.
+   */
+  private KafkaSource openSource(Pattern topics, LocalThreads threads)
+      throws IOException, InterruptedException {
+    FirstTopicListing listing = new FirstTopicListing();
+    KafkaSource opened = KafkaSource.open(name, options(topics, threads, listing));
+    source = opened;
+    List<HostAndPort> hung = listing.findHungServers();
+    if (hung.isEmpty()) {
+      listing.await(opened);
+      return opened;
+    }
+    bootstrap = bootstrap.without(hung);
+    warnings.accept(
+        "Kafka at " + new BootstrapServers(hung) + " does not respond; using " + bootstrap);
+    close();
+    return openSource(topics, threads);
+  }
+
+  private Map<String, Object> settingsFor(String bootstrapServers) {
+    Map<String, Object> result = new HashMap<>(settings.get());
+    result.put("bootstrap.servers", bootstrapServers);
+    return result;
+  }
+
   private KafkaOptions options(Pattern topics, LocalThreads threads, KafkaEvents events) {
     scheduler = Executors.newSingleThreadScheduledExecutor(threads);
     return new KafkaOptions(
         Path.of("unused"),
-        settings.get(),
+        settingsFor(bootstrap.toString()),
         new KafkaOptions.Topics(topics, Pattern.compile("(?!)")), // Excludes no topics.
         new StartPoint.Never(), // Disables replication.
         new KafkaOptions.Timing(Duration.ZERO, requestTimeout, UNLIMITED, UNLIMITED),
@@ -129,7 +160,7 @@ final class LocalKafka implements LocalSource {
   }
 
   private Optional<BrokerUnreachableException> diagnose(boolean timedOut) {
-    return new ConnectionDiagnosis(bootstrap, settings.get()).run(timedOut);
+    return new ConnectionDiagnosis(bootstrap, settings.get()).run(timedOut, () -> false).failure();
   }
 
   /**
@@ -168,11 +199,13 @@ final class LocalKafka implements LocalSource {
    */
   private final class FirstTopicListing implements KafkaEvents {
     private final CountDownLatch finished = new CountDownLatch(1);
+    private volatile boolean succeeded;
     private volatile String problem = "no response from " + bootstrap;
 
     @Override
-    public void topicRefreshFinished(String sourceName, boolean succeeded) {
-      if (succeeded) {
+    public void topicRefreshFinished(String sourceName, boolean complete) {
+      if (complete) {
+        succeeded = true;
         finished.countDown();
       }
     }
@@ -183,14 +216,22 @@ final class LocalKafka implements LocalSource {
       finished.countDown();
     }
 
-    void await(KafkaSource opened) throws InterruptedException {
-      if (!finished.await(CONNECTION_PROBE_DELAY_MS, TimeUnit.MILLISECONDS)) {
-        Optional<BrokerUnreachableException> failure = diagnose(false);
-        // The client may have succeeded meanwhile, or reported a more specific error.
-        if (failure.isPresent() && finished.getCount() > 0) {
-          throw failure.get();
-        }
+    /** Probes the bootstrap servers if the listing is slow. Throws if none of them is usable. */
+    List<HostAndPort> findHungServers() throws InterruptedException {
+      if (finished.await(CONNECTION_PROBE_DELAY_MS, TimeUnit.MILLISECONDS)) {
+        return List.of();
       }
+      ConnectionDiagnosis.Result result =
+          new ConnectionDiagnosis(bootstrap, settings.get())
+              .run(false, () -> finished.getCount() > 0);
+      // The client may have reported a more specific error meanwhile, or have succeeded.
+      if (result.failure().isPresent() && finished.getCount() > 0) {
+        throw result.failure().get();
+      }
+      return succeeded ? List.of() : result.hung();
+    }
+
+    void await(KafkaSource opened) throws InterruptedException {
       boolean listingFinished =
           finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
       if (!listingFinished || !opened.isReady()) {

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -109,6 +110,12 @@ public final class ClientFactory {
       Collections.shuffle(addresses);
       knownBrokers = addresses.stream().limit(MAX_KNOWN_BROKERS).toList();
     }
+  }
+
+  /** Returns the known brokers in the format of {@code bootstrap.servers}, if there are any. */
+  public Optional<String> knownServers() {
+    return Optional.of(String.join(",", bootstrapServers(List.of())))
+        .filter(servers -> !servers.isEmpty());
   }
 
   List<InetSocketAddress> knownBrokers() {

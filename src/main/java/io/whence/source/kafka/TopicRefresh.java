@@ -148,7 +148,10 @@ final class TopicRefresh implements AutoCloseable {
       report(
           "cannot list the cluster's topics: "
               + KafkaFailureText.of(e)
-              + "; check the connection and security settings for "
+              // The security settings have worked before, so they do not explain a timeout.
+              + (initialized && !accessDenied
+                  ? "; check the brokers at "
+                  : "; check the connection and security settings for ")
               + options.client().get("bootstrap.servers"));
     }
   }
