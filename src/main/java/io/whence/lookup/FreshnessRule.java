@@ -1,6 +1,7 @@
 package io.whence.lookup;
 
 import io.whence.log.LogSnapshot;
+import io.whence.model.RecoveredFailures;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
@@ -65,6 +66,8 @@ public final class FreshnessRule<K, T> {
     try {
       return predictedToNeedLogEnd.test(key, log);
     } catch (RuntimeException e) {
+      RecoveredFailures.logIfUnexpected(
+          "cannot predict whether a lookup needs the log end; assuming that it does", e);
       return true; // The lookup itself will report the failure, or query another node or a broker.
     }
   }

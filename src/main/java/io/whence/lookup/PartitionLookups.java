@@ -2,6 +2,7 @@ package io.whence.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
+import io.whence.model.RecoveredFailures;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
@@ -298,6 +299,8 @@ public final class PartitionLookups {
           search.searchBatchInMemory(
               keys.subList(start, end), logs, inMemoryResults.subList(start, end));
         } catch (RuntimeException e) {
+          RecoveredFailures.logIfUnexpected(
+              "batch lookup failed; searching the partitions one by one", e);
           // The keys without a result are searched one by one, so that only the faulty key fails.
         }
         for (int i = start; i < end; i++) {
@@ -312,6 +315,7 @@ public final class PartitionLookups {
       try {
         return views().localSnapshot(partitionOf.apply(key));
       } catch (RuntimeException e) {
+        RecoveredFailures.logIfUnexpected("cannot read a local snapshot; using the full lookup", e);
         return null; // The view falls back to a peer or broker, or reports the failure.
       }
     }
@@ -321,6 +325,7 @@ public final class PartitionLookups {
         return log == null ? null : search.searchInMemory(key, log);
       } catch (RuntimeException e) {
         options.brokerWait().cancellation().check();
+        RecoveredFailures.logIfUnexpected("in-memory lookup failed; using the full lookup", e);
         return null; // The full search reports the failure.
       }
     }

@@ -4,6 +4,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
+import io.whence.model.RecoveredFailures;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.PartitionLogs;
@@ -292,6 +293,8 @@ public final class TopicReads {
       table.setStalenessMs(slot, currentStalenessMs(partition));
       return currentSnapshot(partition) == table.get(slot);
     } catch (RuntimeException e) {
+      RecoveredFailures.logIfUnexpected(
+          "cannot check whether a snapshot is current; repeating the lookup", e);
       return false; // The repeated lookup reports the failure.
     }
   }

@@ -8,6 +8,7 @@ import io.whence.kafka.KafkaErrors;
 import io.whence.kafka.protocol.commit.Backoff;
 import io.whence.kafka.protocol.commit.GroupProducer;
 import io.whence.model.ErrorReason;
+import io.whence.model.RecoveredFailures;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.time.Duration;
@@ -326,8 +327,10 @@ final class GuardedCommit {
   private void awaitVisible(Collection<TopicPartition> partitions) {
     try {
       Group unused = context.reads().readStableOrLatest(group, partitions, deadline);
-    } catch (RuntimeException e) {
+    } catch (KafkaException e) {
       // The commit is durable even if it cannot be read yet.
+    } catch (RuntimeException e) {
+      RecoveredFailures.logIfUnexpected("cannot read back a durable commit", e);
     }
   }
 
@@ -350,6 +353,8 @@ final class GuardedCommit {
       // Only unclassified (INTERNAL) errors are retried, up to MAX_FAILURES times. They usually
       // come from stale producer state, such as an expired producer ID.
       throw failure;
+    } else if (!(failure instanceof KafkaException)) {
+      RecoveredFailures.logIfUnexpected("transactional commit failed; retrying", failure);
     }
   }
 

@@ -5,6 +5,7 @@ import io.whence.kafka.protocol.logend.LogEndBatch;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
+import io.whence.model.RecoveredFailures;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Lists log end offsets with the admin client, as a fallback for the partitions that {@code
@@ -58,11 +60,14 @@ final class AdminLogEnds {
     if (!isScheduled) {
       try {
         workers.execute(() -> send(drainQueue()));
-      } catch (RuntimeException e) {
+      } catch (RejectedExecutionException e) {
         fail(
             drainQueue(),
             WhenceException.of(
                 ErrorReason.OVERLOADED, "no worker is free to contact the leaders; retry later"));
+      } catch (RuntimeException e) {
+        RecoveredFailures.logIfUnexpected("cannot schedule a ListOffsets request", e);
+        fail(drainQueue(), e);
       }
     }
   }
