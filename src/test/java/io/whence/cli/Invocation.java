@@ -14,6 +14,11 @@ public final class Invocation {
     all[1] = "--server";
     all[2] = address;
     System.arraycopy(args, 1, all, 3, args.length - 1);
-    return Whence.run(all, new PrintWriter(out), new PrintWriter(err));
+    return run(out, err, all);
+  }
+
+  /** Runs a command with exactly these arguments; returns the exit code. */
+  public static int run(StringWriter out, StringWriter err, String... args) {
+    return Whence.run(args, new PrintWriter(out), new PrintWriter(err));
   }
 }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.ElectionType;
 /**
  * Injects one fault at a time while clients read and write. No result may be wrong, and no
  * acknowledged write may be lost. Reads may fail only on a node that is stopped or disconnected
- * from Kafka, or while a broker is down.
+ * from Kafka.
  */
 public final class FaultRun {
   private static final int PARTITIONS = 12;
@@ -163,7 +163,6 @@ public final class FaultRun {
   }
 
   private void loseBroker(int id) throws Exception {
-    nodes.all().forEach(Node::beginFault);
     cluster.kafka.broker(id).kill();
     awaitInSyncReplicas(2);
     commits.advanceAll(new Random(random.nextLong()));
@@ -171,7 +170,8 @@ public final class FaultRun {
     cluster.kafka.broker(id).restart();
     awaitInSyncReplicas(3);
     cluster.admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
-    recover(nodes.all());
+    nodes.awaitServing();
+    awaitProgress(nodes.all());
   }
 
   private void awaitInSyncReplicas(int count) {

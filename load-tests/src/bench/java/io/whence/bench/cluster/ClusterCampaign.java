@@ -1,10 +1,13 @@
 package io.whence.bench.cluster;
 
+import io.whence.multinode.BrokerRestartRun;
 import io.whence.multinode.FaultRun;
 import io.whence.multinode.HistoryRun;
 import io.whence.multinode.LinkedCluster;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine;
@@ -22,6 +25,7 @@ import picocli.CommandLine.Spec;
 public final class ClusterCampaign implements Callable<Integer> {
   private enum Mode {
     FAULTS,
+    RESTARTS,
     HISTORY,
     SCALE,
     LATENCY,
@@ -30,11 +34,19 @@ public final class ClusterCampaign implements Callable<Integer> {
 
   @Spec private CommandLine.Model.CommandSpec spec;
 
-  @Parameters(paramLabel = "MODE", description = "faults, history, scale, latency or conformance.")
+  @Parameters(
+      paramLabel = "MODE",
+      description = "faults, restarts, history, scale, latency or conformance.")
   private Mode mode;
 
   @Option(names = "--minutes", description = "faults: duration. Every fault occurs at least once.")
   private int minutes = 10;
+
+  @Option(names = "--rounds", description = "restarts: rolling restarts, and leader kills.")
+  private int rounds = 10;
+
+  @Option(names = "--deployments", split = ",", description = "restarts: how Whence runs.")
+  private Set<BrokerRestartRun.Mode> deployments = EnumSet.allOf(BrokerRestartRun.Mode.class);
 
   @Option(names = "--commits", description = "history: guarded commits.")
   private int commits = 10_000;
@@ -71,7 +83,7 @@ public final class ClusterCampaign implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (IntStream.of(minutes, commits, kills, partitions, records, seconds, nodes)
+    if (IntStream.of(minutes, rounds, commits, kills, partitions, records, seconds, nodes)
         .anyMatch(size -> size < 1)) {
       throw new CommandLine.ParameterException(spec.commandLine(), "Sizes must be positive.");
     }
@@ -81,6 +93,12 @@ public final class ClusterCampaign implements Callable<Integer> {
       case FAULTS -> {
         try (LinkedCluster cluster = new LinkedCluster()) {
           new FaultRun(cluster, random).run(Duration.ofMinutes(minutes));
+        }
+      }
+      case RESTARTS -> {
+        try (BrokerRestartRun run = new BrokerRestartRun()) {
+          run.prepare();
+          run.run(deployments, rounds, rounds);
         }
       }
       case HISTORY -> HistoryRun.run(commits, kills, random);
