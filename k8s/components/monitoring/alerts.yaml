@@ -292,7 +292,10 @@ spec:
             description: '{{ $labels.job }}: previous owners of {{ $labels.source }} partitions cannot release them. Run whence nodes.'
             runbook_url: 'docs/runbooks.md#whencehandoverstuck'
         - alert: WhenceGroupBehind
-          expr: 'max by (namespace, job, source, group, topic) (whence_group_lag_seconds) > 3600'
+          # A late record can give a group that recently kept up a large time lag.
+          expr: >-
+            max by (namespace, job, source, group, topic) (whence_group_lag_seconds) > 3600
+            unless max by (namespace, job, source, group, topic) (min_over_time(whence_group_lag_catch_up_seconds[50m])) == 0
           for: 15m
           labels:
             severity: warning
@@ -310,7 +313,13 @@ spec:
             description: 'Group {{ $labels.group }} has a backlog of {{ $value | humanize }} offsets in assigned partitions without a commit, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
             runbook_url: 'docs/runbooks.md#whencegrouphasnocommit'
         - alert: WhenceGroupStalled
-          expr: 'max by (namespace, job, source, group, topic) (whence_group_lag_trend) == 4 and max by (namespace, job, source, group, topic) (whence_group_lag_assigned_partitions) > 0'
+          # Once it fires, only another trend ends it, so that it outlasts rebalances and restarts of Whence.
+          expr: >-
+            max by (namespace, job, source, group, topic) (whence_group_lag_trend) == 4
+            and max by (namespace, job, source, group, topic) (max_over_time(whence_group_lag_assigned_partitions[5m])) > 0
+            or max by (namespace, job, source, group, topic) (ALERTS{alertname="WhenceGroupStalled", alertstate="firing"})
+            and max by (namespace, job, source, group, topic) (max_over_time(whence_group_lag_assigned_partitions[10m])) > 0
+            unless max by (namespace, job, source, group, topic) (whence_group_lag_trend) != 4
           for: 10m
           labels:
             severity: warning
@@ -319,8 +328,14 @@ spec:
             description: 'Group {{ $labels.group }} has unread records but its offset does not advance, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
             runbook_url: 'docs/runbooks.md#whencegroupstalled'
         - alert: WhenceGroupLagGrows
-          expr: 'max by (namespace, job, source, group, topic) (whence_group_lag_trend) == 3'
-          for: 15m
+          # Once it fires, it takes ten minutes of a better trend to end it.
+          expr: >-
+            max by (namespace, job, source, group, topic) (whence_group_lag_trend) == 3
+            or max by (namespace, job, source, group, topic) (ALERTS{alertname="WhenceGroupLagGrows", alertstate="firing"})
+            and max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m]))
+            unless (max by (namespace, job, source, group, topic) (max_over_time(whence_group_lag_trend[10m])) < 3
+            and max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_trend[5m] offset 10m)) < 3)
+          for: 5m
           labels:
             severity: warning
           annotations:

@@ -61,11 +61,11 @@ tests:
     input_series:
       - {series: 'whence_group_lag_trend{instance="a",source="prod",group="slow",topic="t"}', values: 3x20}
       - {series: 'whence_group_lag_trend{instance="b",source="prod",group="slow",topic="t"}', values: 3x20}
-      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="burst",topic="t"}', values: 3x10 1x9}
+      - {series: 'whence_group_lag_trend{instance="a",source="prod",group="burst",topic="t"}', values: 3x3 1x16}
       - {series: 'whence_group_lag_trend{instance="a",source="prod",group="steady",topic="t"}', values: 2x20}
       - {series: 'whence_group_lag_trend{instance="a",source="prod",group="stopped",topic="t"}', values: 4x20}
     alert_rule_test:
-      - {alertname: WhenceGroupLagGrows, eval_time: 14m, exp_alerts: []}
+      - {alertname: WhenceGroupLagGrows, eval_time: 4m, exp_alerts: []}
       - alertname: WhenceGroupLagGrows
         eval_time: 16m
         exp_alerts:
@@ -74,6 +74,29 @@ tests:
               summary: Consumer lag keeps growing
               description: Group slow consumes more slowly than records arrive, on topic t of source prod.
               runbook_url: docs/runbooks.md#whencegrouplaggrows
+  - name: growingLag_outlastsAnUnknownTrendButNotABetterOneOrTheGroup
+    interval: 1m
+    input_series:
+      - {series: 'whence_group_lag_trend{source="prod",group="restart",topic="t"}', values: 3x10 stale}
+      - {series: 'whence_group_lag_offsets{source="prod",group="restart",topic="t"}', values: 9x10 stale _ _ 9x30}
+      - {series: 'whence_group_lag_trend{source="prod",group="fixed",topic="t"}', values: 3x10 1x30}
+      - {series: 'whence_group_lag_offsets{source="prod",group="fixed",topic="t"}', values: 9x40}
+      - {series: 'whence_group_lag_trend{source="prod",group="deleted",topic="t"}', values: 3x10 stale}
+      - {series: 'whence_group_lag_offsets{source="prod",group="deleted",topic="t"}', values: 9x10 stale}
+    promql_expr_test:
+      - expr: count by (group) (ALERTS{alertstate="firing",source="prod"})
+        eval_time: 25m
+        exp_samples: [{labels: '{group="restart"}', value: 1}]
+  - name: largeTimeLag_firesUnlessTheGroupRecentlyKeptUp
+    interval: 1m
+    input_series:
+      - {series: 'whence_group_lag_seconds{source="prod",group="behind",topic="t"}', values: 7200x20}
+      - {series: 'whence_group_lag_seconds{source="prod",group="late-record",topic="t"}', values: 7200x20}
+      - {series: 'whence_group_lag_catch_up_seconds{source="prod",group="late-record",topic="t"}', values: 0 stale}
+    promql_expr_test:
+      - expr: count by (group) (ALERTS{alertstate="firing",source="prod"})
+        eval_time: 20m
+        exp_samples: [{labels: '{group="behind"}', value: 1}]
   - name: smallRetentionMargin_firesOnlyAfterHalfOfTheRetention
     interval: 1m
     input_series:

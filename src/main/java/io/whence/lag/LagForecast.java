@@ -13,17 +13,28 @@ import java.util.OptionalLong;
  */
 public record LagForecast(
     LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, OptionalLong retentionMarginMs) {
-  public static final LagForecast UNKNOWN =
-      new LagForecast(
-          LagTrend.UNKNOWN, OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty());
+  public static final LagForecast UNKNOWN = of(LagTrend.UNKNOWN, 0, -1);
+
+  /** Creates a forecast without a retention margin. A negative catch-up time is unknown. */
+  static LagForecast of(LagTrend trend, long windowMs, long catchUpMs) {
+    return new LagForecast(
+        trend,
+        trend == LagTrend.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(windowMs),
+        catchUpMs < 0 ? OptionalLong.empty() : OptionalLong.of(catchUpMs),
+        OptionalLong.empty());
+  }
+
+  public boolean keepsUp() {
+    return catchUpMs.orElse(-1) == 0;
+  }
 
   LagForecast withRetentionMarginMs(OptionalLong marginMs) {
     return new LagForecast(trend, windowMs, catchUpMs, marginMs);
   }
 
   /**
-   * Combines the forecasts of two partitions. The result has the worse trend, the longer catch-up
-   * time and the smaller retention margin.
+   * Combines the forecasts of two partitions or topics. The result has the worse trend, the longer
+   * catch-up time and the smaller retention margin.
    */
   public LagForecast worst(LagForecast other) {
     LagForecast worse = other.severity() > severity() ? other : this;

@@ -1,73 +1,128 @@
 package io.whence.lag;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.lag.CommitSeries.Commit;
+import io.whence.lag.PartitionProgress.Sample;
+import io.whence.lag.TopicLagSum.Assigned;
 import io.whence.model.IsolationLevel;
-import io.whence.model.LogBounds;
+import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
-import io.whence.model.TopicPartition;
-import java.util.OptionalLong;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Forecasts consumer lag for one source (such as a Kafka cluster) by tracking each group's progress
- * in each partition. Thread-safe.
- */
+/** Tracks the progress of one source's groups in each partition and topic. Thread-safe. */
 final class LagForecaster {
   /** The estimated heap usage of one group's progress in one partition. */
-  static final int PARTITION_BYTES = 400;
+  static final int PARTITION_BYTES = 500;
 
   @GuardedBy("this")
-  private final ExpiringMap<Key, PartitionProgress> partitions;
+  private final ExpiringMap<PartitionKey, PartitionProgress> partitions;
+
+  @GuardedBy("this")
+  private final ExpiringMap<Key, TopicProgress> topics;
+
+  record Key(String group, String topic, IsolationLevel isolation) {}
 
   /** The key includes the topic ID, so that a recreated topic starts without samples. */
-  record Key(
-      String group,
-      TopicPartition partition,
-      @Nullable TopicId topicId,
-      IsolationLevel isolation) {}
+  private record PartitionKey(Key topic, int partition, @Nullable TopicId topicId) {}
+
+  private static final class TopicProgress {
+    private final PartitionProgress.Siblings siblings = new PartitionProgress.Siblings();
+    private @Nullable CommitSeries commits;
+    private int partitionCount;
+    private long sampledAtMs;
+  }
 
   LagForecaster(int maxPartitions) {
     partitions = new ExpiringMap<>(maxPartitions);
+    topics = new ExpiringMap<>(maxPartitions);
   }
 
-  /**
-   * Records a lag measurement and returns the updated forecast. The lag must be known.
-   *
-   * @param timeMs when the committed offset was read
-   */
-  synchronized LagForecast add(Key key, PartitionLag lag, long timeMs, Retention retention) {
-    LogBounds bounds = lag.bounds().orElseThrow();
-    boolean behind = lag.unread().recordCount() != 0;
-    var sample =
-        new PartitionProgress.Sample(
-            timeMs, lag.committed(), bounds.logStartOffset(), bounds.endOffset(), behind);
-    PartitionProgress progress = partitions.get(key, timeMs);
-    if (progress != null && progress.isComparableWith(sample)) {
-      progress.add(sample);
-    } else {
-      progress = new PartitionProgress(sample);
+  /** Starts a group's sample of a topic. {@code timeMs} is when the committed offsets were read. */
+  synchronized TopicSample sample(Key key, long timeMs) {
+    TopicProgress topic = topics.get(key, timeMs);
+    topic = topic == null ? new TopicProgress() : topic;
+    topics.put(key, topic, timeMs);
+    return new TopicSample(key, topic, timeMs);
+  }
+
+  /** The partitions that one poll or call measured. Not thread-safe. */
+  final class TopicSample {
+    private final Key key;
+    private final TopicProgress topic;
+    private final long timeMs;
+    private final List<PartitionProgress> sampled = new ArrayList<>();
+
+    private TopicSample(Key key, TopicProgress topic, long timeMs) {
+      this.key = key;
+      this.topic = topic;
+      this.timeMs = timeMs;
     }
-    partitions.put(key, progress, timeMs);
-    LagForecast forecast = progress.forecast(sample);
-    if (lag.status() == LagStatus.BELOW_START) {
-      return forecast.withRetentionMarginMs(OptionalLong.of(0));
+
+    /** Records a partition's lag, which must be known, and returns its forecast. */
+    LagForecast add(int partition, PartitionLag lag, boolean behind, Assigned assigned) {
+      long timeLagMs = lag.isFutureTimestamp() ? -1 : lag.timeLagMs().orElse(-1);
+      var sample =
+          new Sample(
+              timeMs,
+              lag.committed(),
+              lag.nextUnread().map(RecordStamp::offset).orElse(lag.committed()),
+              lag.bounds().orElseThrow().endOffset(),
+              behind,
+              timeLagMs,
+              lag.status() == LagStatus.BELOW_START);
+      var partitionKey = new PartitionKey(key, partition, lag.topicId());
+      synchronized (LagForecaster.this) {
+        PartitionProgress progress = partitions.get(partitionKey, timeMs);
+        if (progress == null || !progress.isComparableWith(sample)) {
+          progress = new PartitionProgress(sample);
+        }
+        progress.add(sample, assigned, topic.siblings);
+        partitions.put(partitionKey, progress, timeMs);
+        sampled.add(progress);
+        return progress.forecast(sample);
+      }
     }
-    if (!behind) {
-      return forecast;
+
+    /**
+     * Judges the whole topic by the sum of its partitions' lags at their last commits, in which the
+     * noise of single partitions cancels out.
+     */
+    LagForecast total() {
+      synchronized (LagForecaster.this) {
+        long gapMs = timeMs - topic.sampledAtMs;
+        if (sampled.size() != topic.partitionCount
+            || sampled.stream().anyMatch(each -> each.lastCommit() == null)) {
+          topic.commits = null;
+          topic.partitionCount = sampled.size();
+        } else if (Math.abs(gapMs) >= PartitionProgress.MIN_INTERVAL_MS) {
+          addTotal(gapMs);
+          topic.sampledAtMs = timeMs;
+        }
+        return topic.commits == null ? LagForecast.UNKNOWN : topic.commits.forecast(timeMs);
+      }
     }
-    if (forecast.trend() == LagTrend.STALLED && lag.fetchError() != null && sample.lag() == 1) {
-      // The only unread offset could not be fetched. It may be a transaction marker, and many
-      // consumers never commit past a trailing marker.
-      return LagForecast.UNKNOWN;
+
+    private void addTotal(long gapMs) {
+      List<Commit> lagging = new ArrayList<>();
+      long arrivals = 0;
+      for (PartitionProgress progress : sampled) {
+        Commit commit = progress.lastCommit();
+        if (commit != null && commit.backlog() > 0) {
+          lagging.add(commit);
+          arrivals += progress.arrivals();
+        }
+      }
+      Commit total = Commit.sum(lagging, timeMs);
+      if (topic.commits == null || gapMs < 0) {
+        topic.commits = new CommitSeries(total);
+        return;
+      }
+      topic.commits.addArrivals(arrivals, gapMs);
+      if (total.timeMs() > topic.commits.latest().timeMs()) {
+        topic.commits.add(total);
+      }
     }
-    OptionalLong ageMs = lag.timeLagMs();
-    return forecast.withRetentionMarginMs(
-        LagForecast.min(
-            ageMs.isPresent()
-                ? retention.timeUntilExpiryMs(ageMs.getAsLong())
-                : OptionalLong.empty(),
-            retention.limitsSize()
-                ? progress.sizeRetentionMarginMs(sample)
-                : OptionalLong.empty()));
   }
 }

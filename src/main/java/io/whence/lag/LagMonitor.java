@@ -4,7 +4,6 @@ import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
-import io.whence.model.TopicPartition;
 import io.whence.remote.UnreadCache;
 import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
@@ -38,6 +37,8 @@ public final class LagMonitor {
           maxEntries(UNREAD_CACHE_BYTES, UnreadCache.ENTRY_BYTES), TIMESTAMP_CACHE_BYTES);
 
   private final RetentionCache retentionCache = new RetentionCache();
+  private final SegmentAges segmentAges = new SegmentAges();
+  private final AbortedTails abortedTails = new AbortedTails();
   private final LagForecaster forecaster =
       new LagForecaster(maxEntries(FORECAST_BYTES, LagForecaster.PARTITION_BYTES));
   private final LagHistory history =
@@ -72,6 +73,10 @@ public final class LagMonitor {
         .map(retentionByTopic -> new Measurement(source, retentionByTopic, isolation, timeMs));
   }
 
+  AbortedTails abortedTails() {
+    return abortedTails;
+  }
+
   void endPoll() {
     cache.endPoll();
   }
@@ -104,22 +109,14 @@ public final class LagMonitor {
       // Read the topic ID after the log, so that a recreation of the topic in between is detected.
       Optional<TopicId> topicId = source.topic(topic).topicId();
       var view = new UnreadCache.View(cache, retention(topic).mayCompact());
-      return reader.lag(committed, topicId, log, nowMs, view);
+      PartitionLag lag = reader.lag(committed, topicId, log, nowMs, view);
+      return segmentAges.addTo(lag, topic, log, retention(topic).maxAgeMs());
     }
 
-    /** Records a group's lag in a partition, and returns its forecast. */
-    public LagForecast forecast(String group, TopicPartition partition, PartitionLag lag) {
-      if (!lag.status().isKnown()) {
-        return LagForecast.UNKNOWN;
-      }
-      Retention retention = retention(partition.topic());
-      if (source.eventTime().isPresent()) {
-        // Kafka applies retention.ms to record timestamps, but this source indexes event times
-        // (times taken from the record contents), so age-based retention cannot be forecast.
-        retention = new Retention(retention.mayCompact(), -1, retention.limitsSize());
-      }
-      var key = new LagForecaster.Key(group, partition, lag.topicId(), isolation);
-      return forecaster.add(key, lag, timeMs, retention);
+    /** Starts collecting a group's lag in a topic. */
+    public TopicLagSum sum(String group, String topic) {
+      var key = new LagForecaster.Key(group, topic, isolation);
+      return new TopicLagSum(forecaster.sample(key, timeMs), retention(topic), abortedTails);
     }
 
     /**
@@ -138,7 +135,9 @@ public final class LagMonitor {
     }
 
     private Retention retention(String topic) {
-      return retentionByTopic.getOrDefault(topic, Retention.UNKNOWN);
+      Retention retention = retentionByTopic.getOrDefault(topic, Retention.UNKNOWN);
+      // Kafka applies retention.ms to record timestamps, which an event-time source does not have.
+      return source.eventTime().isPresent() ? retention.withoutMaxAge() : retention;
     }
   }
 }

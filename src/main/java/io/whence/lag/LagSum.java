@@ -1,5 +1,7 @@
 package io.whence.lag;
 
+import java.util.Collection;
+import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,39 @@ public final class LagSum {
     recordLag = saturatedAdd(recordLag, lag.recordLag().orElse(0));
     maxTimeLagMs = Math.max(maxTimeLagMs, lag.timeLagMs().orElse(-1));
     maxSpanMs = Math.max(maxSpanMs, lag.spanMs().orElse(-1));
+  }
+
+  /**
+   * Replaces the worst partition's trend with that of the topic's total lag, unless a partition is
+   * stalled or all keep up. A partition that is clearly slower than the rest determines the
+   * catch-up time.
+   */
+  void judgeByTotal(LagForecast total) {
+    LagForecast worst = forecast;
+    if (worst == null
+        || worst.trend() == LagTrend.STALLED
+        || (worst.keepsUp() && total.trend() == LagTrend.UNKNOWN)) {
+      return;
+    }
+    boolean hasSlowest =
+        total.trend() == LagTrend.CATCHING_UP
+            && worst.catchUpMs().orElse(0) > total.catchUpMs().orElse(Long.MAX_VALUE) * 1.2;
+    forecast =
+        new LagForecast(
+            total.trend(),
+            total.windowMs(),
+            hasSlowest ? worst.catchUpMs() : total.catchUpMs(),
+            worst.retentionMarginMs());
+  }
+
+  /** Replaces the worst partition's forecast with that of the worst topic. */
+  public void judgeByTopics(Collection<LagSum> topics) {
+    forecast =
+        topics.stream()
+            .map(topic -> topic.forecast)
+            .filter(Objects::nonNull)
+            .reduce(LagForecast::worst)
+            .orElse(null);
   }
 
   private void countStatus(PartitionLag lag) {
@@ -158,8 +193,8 @@ public final class LagSum {
   }
 
   /**
-   * Returns the worst forecast of any partition. An assigned partition that has records but no
-   * committed offset counts as having an unknown forecast.
+   * Returns the combined forecast. An assigned partition that has records but no committed offset
+   * counts as having an unknown forecast.
    */
   public LagForecast forecast() {
     if (forecast == null) {

@@ -131,7 +131,8 @@ public final class LagSurvey {
     List<WhenceException> failures = new ArrayList<>(groupsRead.failures());
     List<PolledGroup> polledGroups = withAssignments(groupsRead.groups(), failures, cancellation);
     List<Lookup> keys = polledGroups.stream().flatMap(group -> group.lookups().stream()).toList();
-    Results results = BrokerWait.block(cancellation, wait -> readAll(keys, nowMs, wait));
+    Results results = BrokerWait.block(cancellation, wait -> readAll(keys, ISOLATION, nowMs, wait));
+    Set<Lookup> possiblyAborted = new HashSet<>();
     PollTotals totals = new PollTotals(results.measurement());
     failures.forEach(totals::addFailedGroup);
     for (PolledGroup group : polledGroups) {
@@ -141,10 +142,28 @@ public final class LagSurvey {
           group.name(),
           Lists.transform(lookups, Lookup::partition),
           group.assigned(),
-          index -> results.lags().apply(lookups.get(index)));
+          index -> results.lags().apply(lookups.get(index)),
+          index -> possiblyAborted.add(lookups.get(index)));
+    }
+    if (!possiblyAborted.isEmpty()) {
+      findAbortedTails(List.copyOf(possiblyAborted), nowMs, cancellation);
     }
     monitor.endPoll();
     return totals.result();
+  }
+
+  /** Repeats lookups as a read committed consumer, for the next poll to use. */
+  private void findAbortedTails(List<Lookup> keys, long nowMs, Cancellation cancellation) {
+    Results results =
+        BrokerWait.block(
+            cancellation, wait -> readAll(keys, IsolationLevel.READ_COMMITTED, nowMs, wait));
+    for (Lookup key : keys) {
+      try {
+        monitor.abortedTails().add(key.partition(), results.lags().apply(key));
+      } catch (WhenceException e) {
+        cancellation.check(); // The partition stays stalled, so the next poll tries again.
+      }
+    }
   }
 
   private List<PolledGroup> withAssignments(
@@ -180,15 +199,16 @@ public final class LagSurvey {
    * Runs all lookups. A poll never scans records that Whence has not indexed. If a group is far
    * behind in an unindexed partition, the number of unread records is therefore not reported.
    */
-  private Uni<Results> readAll(List<Lookup> keys, long nowMs, BrokerWait wait) {
+  private Uni<Results> readAll(
+      List<Lookup> keys, IsolationLevel isolation, long nowMs, BrokerWait wait) {
     LookupOptions options =
-        new LookupOptions(ISOLATION, ScanLimits.POLL, peers.get(), wait).withoutIndexRequests();
+        new LookupOptions(isolation, ScanLimits.POLL, peers.get(), wait).withoutIndexRequests();
     List<String> topics = keys.stream().map(key -> key.partition().topic()).distinct().toList();
     return PartitionLookups.open(source, options, MetadataCheck.RECENT, topics)
         .chain(
             lookups ->
                 monitor
-                    .measure(source, topics, ISOLATION, nowMs, wait)
+                    .measure(source, topics, isolation, nowMs, wait)
                     .chain(measurement -> readAll(lookups, keys, measurement)));
   }
 

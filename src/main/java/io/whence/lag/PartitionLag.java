@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param topicId the ID of the log's topic; null if unknown
  * @param fetchError the error that prevented fetching the first unread record; null if there was
  *     none
+ * @param segmentAgeMs an upper bound on the age by which retention judges the first unread record,
+ *     from its neighbors; {@link Long#MAX_VALUE} if they were not read
  */
 public record PartitionLag(
     LagStatus status,
@@ -30,7 +32,8 @@ public record PartitionLag(
     UnreadRecords unread,
     long nowMs,
     @Nullable TopicId topicId,
-    @Nullable WhenceException fetchError) {
+    @Nullable WhenceException fetchError,
+    long segmentAgeMs) {
 
   /** A known lag requires a committed offset and log bounds. */
   public PartitionLag {
@@ -46,6 +49,22 @@ public record PartitionLag(
       UnreadRecords unread,
       long nowMs) {
     this(status, committed, logBounds, unread, nowMs, null, null);
+  }
+
+  public PartitionLag(
+      LagStatus status,
+      long committed,
+      @Nullable LogBounds logBounds,
+      UnreadRecords unread,
+      long nowMs,
+      @Nullable TopicId topicId,
+      @Nullable WhenceException fetchError) {
+    this(status, committed, logBounds, unread, nowMs, topicId, fetchError, Long.MAX_VALUE);
+  }
+
+  PartitionLag withSegmentAgeMs(long ageMs) {
+    return new PartitionLag(
+        status, committed, logBounds, unread, nowMs, topicId, fetchError, ageMs);
   }
 
   /** Returns an unknown lag, with {@code status} as the reason. */

@@ -1,206 +1,185 @@
 package io.whence.lag;
 
-import java.util.OptionalLong;
+import static io.whence.lag.CommitSeries.TOLERATED_LAG_MS;
 
-/**
- * Derives a consumer group's lag trend in one partition from successive samples, using a constant
- * amount of memory.
- *
- * <p>Lag grows between commits and drops at each commit, so arbitrary samples are not comparable.
- * Rates are therefore measured between <i>checkpoints</i>: samples in which the committed offset
- * has just advanced or there are no unread records. Not thread-safe.
- */
+import io.whence.lag.CommitSeries.Commit;
+import io.whence.lag.TopicLagSum.Assigned;
+import org.jspecify.annotations.Nullable;
+
+/** Finds a group's commits and stalls in the samples of one partition. Not thread-safe. */
 final class PartitionProgress {
-  /**
-   * The minimum time between recorded samples. Samples that are closer together can come from
-   * concurrent requests and arrive out of order.
-   */
+  /** Closer samples can come from concurrent requests and arrive out of order. */
   static final long MIN_INTERVAL_MS = 1_000;
 
-  /**
-   * Rates are measured over a sliding window whose length is between one and two times this period.
-   */
-  private static final long PERIOD_MS = 150_000;
+  private static final long MIN_STALL_MS = 60_000;
 
-  /**
-   * How long a consumer may go without committing before it counts as stalled. The limit is raised
-   * to twice the consumer's commit interval if that is longer. It applies only to a consumer that
-   * has already been seen to commit or catch up.
-   */
-  private static final long STALL_TIMEOUT_MS = 60_000;
+  /** The commit interval to assume at first. A longer one may only reflect an idle partition. */
+  private static final long MAX_ASSUMED_INTERVAL_MS = 540_000;
 
-  /**
-   * A lag no larger than the number of records produced in this interval is normal, given Kafka's
-   * default auto.commit.interval.ms of 5 s.
-   */
-  private static final long NORMAL_LAG_INTERVAL_MS = 6_000;
+  /** A partition without a consumer may be waiting for an hourly job until its lag is this old. */
+  private static final long MAX_PAUSE_MS = 5_400_000;
 
-  /** Lag is steady if it changes by at most this fraction of the consumed offsets. */
-  private static final double STEADY_FRACTION = 0.05;
-
-  /**
-   * The start of the measurement window, which runs from {@code windowStart} to {@code checkpoint}.
-   */
-  private Sample windowStart;
-
-  private Sample nextWindowStart;
-  private Sample checkpoint;
-  private Sample latest;
-
-  /** The number of checkpoints after the first sample, up to 2. */
-  private int checkpointCount;
-
-  private long commitIntervalMs;
-
-  /** The time since which the partition has had unread records and no new commit. */
-  private long waitingSinceMs;
-
-  private long caughtUpAtMs = Long.MIN_VALUE;
-  private boolean logStartMoved;
+  /** Commits are ignored for this long after a pause, so that a short job has no trend. */
+  private static final long JOB_MS = 300_000;
 
   /**
    * A partition's offsets at one time.
    *
+   * @param next the offset of the next unread record, which may follow transaction markers
    * @param behind whether there are unread records, as opposed to only transaction markers
+   * @param timeLagMs negative if unknown
    */
-  record Sample(long timeMs, long committed, long logStart, long end, boolean behind) {
-    long lag() {
-      return behind ? end - committed : 0;
-    }
+  record Sample(
+      long timeMs,
+      long committed,
+      long next,
+      long end,
+      boolean behind,
+      long timeLagMs,
+      boolean belowStart) {}
+
+  /** What the partitions of a topic know about the consumer that they share. */
+  static final class Siblings {
+    private long intervalMs;
+    private long committedAtMs;
+
+    /** The longest that a recently consumed record had waited. */
+    private long delayMs;
   }
+
+  private Sample latest;
+  private @Nullable CommitSeries commits;
+  private long arrivals;
+  private long committedAtMs;
+  private long intervalMs;
+  private long keptUpAtMs;
+  private long pausedAtMs;
+  private boolean unassigned;
+  private boolean stalled;
+
+  /** The time lag without the effect of late records; negative if unknown. */
+  private long delayMs;
+
+  /** How long records have waited for a commit, in total and while one could be expected. */
+  private long waitMs;
+
+  private long overdueMs;
 
   PartitionProgress(Sample first) {
-    windowStart = first;
-    nextWindowStart = first;
-    checkpoint = first;
     latest = first;
-    waitingSinceMs = first.timeMs;
-    if (!first.behind) {
-      caughtUpAtMs = first.timeMs;
-    }
+    delayMs = first.timeLagMs;
   }
 
-  /**
-   * Returns whether a new sample is comparable with the earlier ones. Returns false after an offset
-   * rewind, a log truncation, or an out-of-range consumer's jump to the log start.
-   */
+  /** Returns false after a rewind, a log truncation, a jump to the log start or a clock change. */
   boolean isComparableWith(Sample sample) {
-    if (sample.timeMs - latest.timeMs < MIN_INTERVAL_MS) {
-      // A sample that is much older than the latest sample means that the clock was set back.
-      return latest.timeMs - sample.timeMs < STALL_TIMEOUT_MS;
-    }
-    return !isRewound(sample)
-        && (latest.committed >= latest.logStart || sample.committed == latest.committed);
+    return sample.timeMs - latest.timeMs < MIN_INTERVAL_MS
+        ? latest.timeMs - sample.timeMs < MIN_STALL_MS
+        : sample.committed >= latest.committed
+            && sample.end >= latest.end
+            && (!latest.belowStart || sample.committed == latest.committed);
   }
 
-  private boolean isRewound(Sample sample) {
-    return sample.committed < latest.committed || sample.end < latest.end;
-  }
-
-  void add(Sample sample) {
-    if (sample.timeMs - latest.timeMs < MIN_INTERVAL_MS) {
+  void add(Sample sample, Assigned assigned, Siblings siblings) {
+    long gapMs = sample.timeMs - latest.timeMs;
+    if (gapMs < MIN_INTERVAL_MS) {
       return;
     }
-    boolean commitAdvanced = sample.committed > latest.committed;
-    if (commitAdvanced || !sample.behind) {
-      addCheckpoint(sample);
+    unassigned = assigned == Assigned.UNKNOWN ? unassigned : assigned == Assigned.NO;
+    arrivals = sample.end - latest.end;
+    if (commits != null) {
+      commits.addArrivals(arrivals, gapMs);
     }
-    if (commitAdvanced || !latest.behind) {
-      commitIntervalMs = commitAdvanced ? sample.timeMs - waitingSinceMs : commitIntervalMs;
-      waitingSinceMs = sample.timeMs;
+    if (sample.committed > latest.committed || !sample.behind) {
+      addCommit(sample, gapMs, siblings);
+    } else if (latest.behind) {
+      delayMs += delayMs < 0 ? 0 : gapMs;
+      addWait(sample.timeMs, gapMs, siblings);
     }
-    if (!sample.behind) {
-      caughtUpAtMs = sample.timeMs;
-    }
-    logStartMoved |= sample.logStart > latest.logStart;
     latest = sample;
   }
 
-  private void addCheckpoint(Sample sample) {
-    if (isStalled()) {
-      // Restart the window, so that the stall does not lower the resumed consumer's rate.
-      windowStart = sample;
-      nextWindowStart = sample;
-    } else if (checkpointCount < 2 || sample.timeMs - nextWindowStart.timeMs >= PERIOD_MS) {
-      // Slide the window once per period. Also slide it at the first two checkpoints, to drop the
-      // very first sample, which was not taken right after a commit.
-      windowStart = nextWindowStart;
-      nextWindowStart = sample;
+  private void addCommit(Sample sample, long gapMs, Siblings siblings) {
+    boolean keepsUp = !sample.behind || (sample.next >= latest.end && gapMs <= TOLERATED_LAG_MS);
+    if (sample.committed > latest.committed) {
+      learnInterval(sample.timeMs, keepsUp, siblings);
     }
-    checkpointCount = Math.min(2, checkpointCount + 1);
-    checkpoint = sample;
+    keptUpAtMs = keepsUp ? latest.timeMs : keptUpAtMs;
+    long sinceKeptUpMs = sample.timeMs - keptUpAtMs;
+    if (keepsUp || (sample.timeLagMs < 0 && sinceKeptUpMs < TOLERATED_LAG_MS)) {
+      delayMs = 0;
+    } else if (latest.timeLagMs >= 0 && sample.timeLagMs > latest.timeLagMs + gapMs) {
+      delayMs -=
+          delayMs < 0
+              ? 0
+              : Math.min(delayMs, waitMs); // The next record is older than its predecessor.
+    } else {
+      delayMs = Math.min(sample.timeLagMs, sinceKeptUpMs);
+    }
+    var commit =
+        new Commit(sample.timeMs, keepsUp ? 0 : sample.end - sample.committed, delayMs, gapMs);
+    if (commits != null) {
+      commits.add(commit);
+    } else if (keepsUp || sample.timeMs - pausedAtMs >= JOB_MS) {
+      commits = new CommitSeries(commit);
+    }
+    waitMs = overdueMs = 0;
+    stalled = false;
   }
 
-  private boolean isStalled() {
-    boolean hasMadeProgress = checkpointCount > 0 || caughtUpAtMs != Long.MIN_VALUE;
-    long limitMs =
-        hasMadeProgress ? Math.max(STALL_TIMEOUT_MS, 2 * commitIntervalMs) : MIN_INTERVAL_MS;
-    return latest.behind && latest.timeMs - waitingSinceMs >= limitMs;
+  private void learnInterval(long nowMs, boolean keepsUp, Siblings siblings) {
+    long seenMs = committedAtMs == 0 ? 0 : nowMs - committedAtMs;
+    // A stall is not a commit interval, but a consumer may have started to commit less often.
+    seenMs =
+        Math.min(
+            MAX_ASSUMED_INTERVAL_MS, stalled ? Math.max(MIN_STALL_MS, 2 * intervalMs) : seenMs);
+    boolean mayCommitRarely = intervalMs == 0 || intervalMs >= MAX_ASSUMED_INTERVAL_MS;
+    if (keepsUp && mayCommitRarely && overdueMs > MAX_ASSUMED_INTERVAL_MS) {
+      seenMs = overdueMs;
+    }
+    // Forget slowly, because a rebalance causes an early commit.
+    intervalMs = Math.max(seenMs, intervalMs * 3 / 4);
+    siblings.intervalMs = intervalMs == 0 ? siblings.intervalMs : intervalMs;
+    siblings.delayMs =
+        Math.max(
+            delayMs, nowMs == siblings.committedAtMs ? siblings.delayMs : siblings.delayMs * 3 / 4);
+    committedAtMs = siblings.committedAtMs = nowMs;
   }
 
-  /** Returns the trend and the catch-up time, given the sample that was just added. */
+  private void addWait(long nowMs, long gapMs, Siblings siblings) {
+    waitMs += gapMs;
+    if (Math.max(delayMs, waitMs) >= MAX_PAUSE_MS && unassigned) {
+      overdueMs = waitMs;
+    } else if (!unassigned) {
+      overdueMs += gapMs;
+    }
+    long knownMs = intervalMs > 0 ? intervalMs : siblings.intervalMs;
+    long limitMs = Math.max(MIN_STALL_MS, 2 * (knownMs > 0 ? knownMs : MAX_ASSUMED_INTERVAL_MS));
+    // A consumer that reads its partitions in time order may not have reached this record yet.
+    boolean isQueued =
+        nowMs - siblings.committedAtMs < limitMs
+            && (waitMs < Math.min(siblings.delayMs, MAX_ASSUMED_INTERVAL_MS)
+                || (delayMs >= 0 && delayMs < siblings.delayMs + limitMs));
+    stalled = overdueMs >= limitMs && !isQueued;
+    boolean isPaused = unassigned && waitMs >= Math.max(limitMs, JOB_MS) && !isQueued;
+    pausedAtMs = isPaused ? nowMs : pausedAtMs;
+    commits = stalled || isPaused ? null : commits;
+  }
+
+  /** Returns the lag at the last commit, or null if there is none to compare. */
+  @Nullable Commit lastCommit() {
+    return commits == null ? null : commits.latest();
+  }
+
+  long arrivals() {
+    return arrivals;
+  }
+
   LagForecast forecast(Sample sample) {
-    long observedMs = latest.timeMs - windowStart.timeMs;
-    if (!sample.behind) {
-      return forecast(
-          observedMs == 0 && checkpointCount == 0 ? LagTrend.UNKNOWN : LagTrend.STEADY,
-          observedMs,
-          0);
+    if (stalled && sample.behind && sample.committed == latest.committed) {
+      return LagForecast.of(LagTrend.STALLED, waitMs, -1);
     }
-    if (isRewound(sample)) {
-      return LagForecast.UNKNOWN;
-    }
-    if (isStalled()) {
-      return sample.committed > latest.committed
-          ? LagForecast.UNKNOWN
-          : forecast(LagTrend.STALLED, latest.timeMs - waitingSinceMs, -1);
-    }
-    return checkpoint.timeMs == windowStart.timeMs
-        ? LagForecast.UNKNOWN
-        : forecastFromRates(sample);
-  }
-
-  private LagForecast forecastFromRates(Sample sample) {
-    long windowMs = checkpoint.timeMs - windowStart.timeMs;
-    double producedPerMs = (double) (checkpoint.end - windowStart.end) / (double) windowMs;
-    double normalLag = producedPerMs * NORMAL_LAG_INTERVAL_MS;
-    boolean recentlyCaughtUp = caughtUpAtMs > latest.timeMs - STALL_TIMEOUT_MS;
-    if (recentlyCaughtUp || (double) Math.max(windowStart.lag(), checkpoint.lag()) <= normalLag) {
-      return forecast(LagTrend.STEADY, windowMs, 0);
-    }
-    long lagDecrease = windowStart.lag() - checkpoint.lag();
-    long consumed = checkpoint.committed - windowStart.committed;
-    if ((double) Math.abs(lagDecrease) <= STEADY_FRACTION * (double) consumed) {
-      return forecast(LagTrend.STEADY, windowMs, -1);
-    }
-    return lagDecrease < 0
-        ? forecast(LagTrend.FALLING_BEHIND, windowMs, -1)
-        : forecast(
-            LagTrend.CATCHING_UP,
-            windowMs,
-            (long) Math.ceil((double) sample.lag() * (double) windowMs / (double) lagDecrease));
-  }
-
-  private static LagForecast forecast(LagTrend trend, long windowMs, long catchUpMs) {
-    return new LagForecast(
-        trend,
-        trend == LagTrend.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(windowMs),
-        catchUpMs < 0 ? OptionalLong.empty() : OptionalLong.of(catchUpMs),
-        OptionalLong.empty());
-  }
-
-  /**
-   * Estimates the time until size-based retention deletes the record at the committed offset.
-   * Assumes a constant log length, which holds once the log has reached retention.bytes. Returns
-   * empty until the log start offset has advanced, because the log may still be smaller than
-   * retention.bytes.
-   */
-  OptionalLong sizeRetentionMarginMs(Sample sample) {
-    long produced = latest.end - windowStart.end;
-    if (!logStartMoved || produced <= 0) {
-      return OptionalLong.empty();
-    }
-    double msPerOffset = (double) (latest.timeMs - windowStart.timeMs) / (double) produced;
-    return OptionalLong.of((long) (msPerOffset * (double) (sample.committed - sample.logStart)));
+    return commits != null && sample.behind == latest.behind
+        ? commits.forecast(latest.timeMs)
+        : LagForecast.of(LagTrend.UNKNOWN, 0, sample.behind ? -1 : 0);
   }
 }

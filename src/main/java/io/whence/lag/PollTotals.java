@@ -1,5 +1,6 @@
 package io.whence.lag;
 
+import io.whence.lag.TopicLagSum.Assigned;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 
 /** Sums the per-partition results of one consumer lag poll by group and topic. Not thread-safe. */
@@ -44,24 +46,34 @@ final class PollTotals {
    *     are unknown
    * @param results returns the lag for an index into {@code partitions}, or throws the exception
    *     with which that lookup failed
+   * @param onPossiblyAborted receives the index of each stalled partition whose unread records may
+   *     all be aborted
    */
   void add(
       String group,
       List<TopicPartition> partitions,
       Optional<Set<TopicPartition>> assigned,
-      IntFunction<PartitionLag> results) {
-    Map<String, LagSum> sums = new TreeMap<>();
+      IntFunction<PartitionLag> results,
+      IntConsumer onPossiblyAborted) {
+    Map<String, TopicLagSum> sums = new TreeMap<>();
     Map<String, Integer> assignedCounts = new HashMap<>();
     for (int i = 0; i < partitions.size(); i++) {
       TopicPartition partition = partitions.get(i);
       boolean isAssigned = assigned.isPresent() && assigned.get().contains(partition);
       assignedCounts.merge(partition.topic(), isAssigned ? 1 : 0, Integer::sum);
       PartitionLag lag = lag(i, results);
-      sums.computeIfAbsent(partition.topic(), topic -> new LagSum())
-          .add(lag, measurement.forecast(group, partition, lag), isAssigned);
+      Assigned assignment =
+          isAssigned ? Assigned.YES : assigned.isPresent() ? Assigned.NO : Assigned.UNKNOWN;
+      LagForecast forecast =
+          sums.computeIfAbsent(partition.topic(), topic -> measurement.sum(group, topic))
+              .add(partition, lag, assignment);
+      if (isAssigned && forecast.trend() == LagTrend.STALLED && AbortedTails.isPossible(lag)) {
+        onPossiblyAborted.accept(i);
+      }
     }
     sums.forEach(
-        (topic, sum) -> {
+        (topic, topicSum) -> {
+          LagSum sum = topicSum.finish(true);
           measurement.addToHistory(group, topic, sum);
           if (sum.partitionsWithKnownLag() > 0 || sum.partitionsUncommitted() > 0) {
             int count = assigned.isPresent() ? assignedCounts.getOrDefault(topic, 0) : -1;

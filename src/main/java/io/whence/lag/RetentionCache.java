@@ -1,5 +1,6 @@
 package io.whence.lag;
 
+import com.google.common.collect.Maps;
 import io.smallrye.mutiny.Uni;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
@@ -9,11 +10,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Caches the retention settings of one source's topics, because DescribeConfigs returns more than a
- * kilobyte per topic. Thread-safe.
+ * Caches the retention settings and log sizes of one source's topics, because DescribeConfigs
+ * returns more than a kilobyte per topic. Thread-safe.
  */
 final class RetentionCache {
   static final long MAX_AGE_MS = 300_000;
@@ -44,18 +46,37 @@ final class RetentionCache {
     }
     return source
         .topicConfigs(uncachedTopics.keySet(), wait)
+        .chain(configs -> withSizes(source, Maps.transformValues(configs, Retention::of), wait))
         .invoke(
-            configs ->
+            read ->
                 uncachedTopics.forEach(
                     (topic, key) -> {
-                      Map<String, String> config = configs.get(topic);
-                      if (config != null) {
-                        Retention retention = Retention.of(config);
+                      Retention retention = read.get(topic);
+                      if (retention != null) {
                         entries.put(key, new Entry(retention, nowMs));
                         retentionByTopic.put(topic, retention);
                       }
                     }))
         .replaceWith(retentionByTopic);
+  }
+
+  private static Uni<Map<String, Retention>> withSizes(
+      LogSource source, Map<String, Retention> topics, BrokerWait wait) {
+    Set<String> limited =
+        Set.copyOf(Maps.filterValues(topics, each -> each.maxBytes() >= 0).keySet());
+    if (limited.isEmpty()) {
+      return Uni.createFrom().item(topics);
+    }
+    return source
+        .logSizes(limited, wait)
+        .map(
+            sizes -> {
+              Map<String, Retention> sized = new HashMap<>();
+              topics.forEach(
+                  (topic, each) ->
+                      sized.put(topic, each.withSizes(sizes.getOrDefault(topic, Map.of()))));
+              return sized;
+            });
   }
 
   private static Optional<Key> key(LogSource source, String topic) {

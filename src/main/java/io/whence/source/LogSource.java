@@ -73,6 +73,29 @@ public interface LogSource {
   TopicInfo topic(String topic);
 
   /**
+   * Emits the sizes of logs in bytes, by topic and partition, and omits those that the source
+   * cannot determine. It does not block.
+   */
+  default Uni<Map<String, Map<Integer, Long>>> logSizes(
+      Collection<String> topics, BrokerWait wait) {
+    Map<String, Map<Integer, Long>> sizes = new HashMap<>();
+    for (String name : topics) {
+      try {
+        PartitionLogs logs = logs(name);
+        for (int partition = 0; partition < logs.count(); partition++) {
+          var log = logs.peek(partition);
+          if (log != null) {
+            sizes.computeIfAbsent(name, key -> new HashMap<>()).put(partition, log.sizeBytes());
+          }
+        }
+      } catch (WhenceException e) {
+        wait.cancellation().check(); // Otherwise the topic was just deleted.
+      }
+    }
+    return Uni.createFrom().item(sizes);
+  }
+
+  /**
    * Emits the configuration of existing topics, keyed by Kafka's setting names. A topic's map is
    * empty if Kafka denies DescribeConfigs, and a topic is omitted if its configuration cannot be
    * read now. It does not block.

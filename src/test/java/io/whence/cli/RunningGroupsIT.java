@@ -82,12 +82,13 @@ class RunningGroupsIT {
   }
 
   @Test
-  void lagWithSampleOption_reportsANonCommittingGroupAsStalled() {
+  void lagWithSampleOption_reportsNoTrendBeforeACommitCouldBeExpected() {
     try (var consumer = join("hung")) {
       commit(consumer, "hung", 4);
 
       assertThat(output("lag hung --sample 1s --wide"))
-          .containsPattern("hung +0 +4 +10 +6 +6 .* behind +stalled .*app +127.0.0.1");
+          .containsPattern("hung +0 +4 +10 +6 +6 .* behind .*app +127.0.0.1")
+          .contains("no trend: ");
     }
   }
 

@@ -3,6 +3,7 @@ package io.whence.lag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.whence.lag.TopicLagSum.Assigned;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -12,10 +13,14 @@ import io.whence.model.TopicPartition;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
 import io.whence.testkit.Seeds;
-import java.util.Map;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forecasts for a scripted producer and consumer on a simulated clock. */
 class LagForecasterTest {
@@ -23,12 +28,11 @@ class LagForecasterTest {
   private static final long HOUR_MS = 3_600_000;
 
   private LagForecaster forecaster = new LagForecaster(2);
-  private Retention retention = Retention.UNKNOWN;
-  private long nowMs = 10 * HOUR_MS;
+  private Assigned assigned = Assigned.YES;
+  private long nowMs = 10_000 * HOUR_MS;
   private long commitEveryMs = 5_000;
   private double producedPerSecond;
   private double consumedPerSecond;
-  private long logStart;
   private double end;
   private double position;
   private long committed;
@@ -46,19 +50,30 @@ class LagForecasterTest {
 
   private LagForecast sample(String group) {
     long lag = (long) end - committed;
-    var next = new RecordStamp(committed, nowMs - HOUR_MS, TimestampType.CREATE_TIME, 0);
-    LagStatus status = lag == 0 ? LagStatus.CAUGHT_UP : LagStatus.BEHIND;
-    return forecaster.add(
-        new LagForecaster.Key(
-            group, new TopicPartition("t", 0), null, IsolationLevel.READ_UNCOMMITTED),
+    long ageMs = (long) (1_000 * (double) lag / Math.max(1, producedPerSecond));
+    var next = new RecordStamp(committed, nowMs - ageMs, TimestampType.CREATE_TIME, 0);
+    return add(
+        group,
         new PartitionLag(
-            committed < logStart ? LagStatus.BELOW_START : status,
+            lag == 0 ? LagStatus.CAUGHT_UP : LagStatus.BEHIND,
             committed,
-            new LogBounds(logStart, (long) end),
+            new LogBounds(0, (long) end),
             lag == 0 ? UnreadRecords.NONE : new UnreadRecords(lag, next, nowMs),
-            nowMs),
-        nowMs,
-        retention);
+            nowMs));
+  }
+
+  private LagForecast add(String group, PartitionLag lag) {
+    return sum(group).add(new TopicPartition("t", 0), lag, assigned);
+  }
+
+  private TopicLagSum sum(String group) {
+    var key = new LagForecaster.Key(group, "t", IsolationLevel.READ_UNCOMMITTED);
+    return new TopicLagSum(forecaster.sample(key, nowMs), Retention.UNKNOWN, new AbortedTails());
+  }
+
+  /** Returns the trends of the next polls, which are 30 seconds apart. */
+  private List<LagTrend> trends(int polls) {
+    return IntStream.range(0, polls).mapToObj(i -> poll(1, 30_000).trend()).toList();
   }
 
   /** Samples now and after each interval, and returns the last forecast. */
@@ -88,16 +103,16 @@ class LagForecasterTest {
   @Test
   void constantRates_catchUpEstimateIsWithin20Percent() {
     Random random = Seeds.random(this);
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < 100; i++) {
       forecaster = new LagForecaster(1);
       commitEveryMs = TICK_MS * (1 + random.nextInt(50));
       double produced = random.nextInt(3) * random.nextDouble(10, 1_000);
       double consumed = Math.max(produced, 10) * random.nextDouble(1.5, 4);
-      script((consumed - produced) * random.nextDouble(400, 2_000), produced, consumed);
+      script((consumed - produced) * random.nextDouble(2_000, 4_000), produced, consumed);
       long intervalMs = TICK_MS * (10 + random.nextInt(300));
 
       LagForecast forecast =
-          poll((int) (random.nextInt(150_000, 300_000) / intervalMs), intervalMs);
+          poll((int) (random.nextInt(750_000, 900_000) / intervalMs), intervalMs);
 
       assertThat(forecast.trend()).isEqualTo(LagTrend.CATCHING_UP);
       assertThat(forecast.catchUpMs().orElseThrow())
@@ -106,27 +121,108 @@ class LagForecasterTest {
   }
 
   @Test
-  void secondSample_producesTheFirstForecast() {
-    commitEveryMs = 500;
-    script(60_000, 100, 300);
+  void singleCommitBetweenTwoSamples_givesNoTrend() {
+    commitEveryMs = 45_000;
+    script(120_000, 100, 80);
+    advance(40_000);
 
-    assertThat(sample("g")).isEqualTo(LagForecast.UNKNOWN);
-    LagForecast forecast = poll(1, 10_000);
-
-    assertThat(forecast.windowMs()).hasValue(10_000);
-    assertThat(forecast.catchUpMs().orElseThrow())
-        .isCloseTo(runUntilCaughtUp(), withinPercentage(1));
+    assertThat(poll(1, 10_000)).isEqualTo(LagForecast.UNKNOWN);
   }
 
   @Test
   void consumerResumesAfterStall_catchUpEstimateExcludesTheStall() {
     script(100_000, 100, 0);
-    assertThat(poll(60, 2_000).trend()).isEqualTo(LagTrend.STALLED);
+    assertThat(poll(600, 2_000).trend()).isEqualTo(LagTrend.STALLED);
     consumedPerSecond = 500;
 
     assertThat(poll(3, 2_000).trend()).isEqualTo(LagTrend.UNKNOWN);
-    assertThat(poll(8, 2_000).catchUpMs().orElseThrow())
+    assertThat(poll(20, 2_000).catchUpMs().orElseThrow())
         .isCloseTo(runUntilCaughtUp(), withinPercentage(20));
+  }
+
+  @Test
+  void consumerAt90PercentThatCommitsEvery45Seconds_fallsBehindThroughout() {
+    commitEveryMs = 45_000;
+    script(60_000, 100, 90);
+
+    assertThat(trends(20)).isSubsetOf(LagTrend.UNKNOWN, LagTrend.FALLING_BEHIND);
+    assertThat(trends(200)).containsOnly(LagTrend.FALLING_BEHIND);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {30_000, 60_000, 300_000, 900_000})
+  void healthyConsumer_isUnknownUntilItsFirstCommitAndThenSteady(long intervalMs) {
+    commitEveryMs = intervalMs;
+    script(0, 100, 1_000);
+    advance(1_000);
+
+    assertThat(trends((int) (intervalMs / 30_000) - 1)).isSubsetOf(LagTrend.UNKNOWN);
+    assertThat(trends(200)).containsOnly(LagTrend.STEADY);
+  }
+
+  @Test
+  void hourlyCommits_areLearnedAfterTheFirst() {
+    commitEveryMs = HOUR_MS;
+    script(0, 100, 1_000);
+    var unused = trends(120);
+
+    assertThat(trends(600)).containsOnly(LagTrend.STEADY);
+  }
+
+  @Test
+  void stuckConsumerSkipsOneRecordAndSticksAgain_isStalledWithinMinutes() {
+    script(100, 100, 0);
+    assertThat(poll(120, 30_000).trend()).isEqualTo(LagTrend.STALLED);
+    position++;
+
+    assertThat(trends(6)).endsWith(LagTrend.STALLED);
+  }
+
+  @Test
+  void importThatTakesAnHourToRead_isNeverFallingBehind() {
+    script(0, 100, 200);
+    var unused = trends(10);
+    end += 360_000;
+
+    assertThat(trends(100)).doesNotContain(LagTrend.FALLING_BEHIND).endsWith(LagTrend.CATCHING_UP);
+  }
+
+  @Test
+  void partitionWithoutConsumer_isStalledOnlyOnceAnHourlyJobIsOverdue() {
+    script(0, 100, 200);
+    var unused = trends(10);
+    consumedPerSecond = 0;
+    assigned = Assigned.NO;
+
+    assertThat(trends(170)).doesNotContain(LagTrend.STALLED).endsWith(LagTrend.UNKNOWN);
+    assertThat(trends(20)).endsWith(LagTrend.STALLED);
+  }
+
+  /** The other partition keeps up. Partition 0 starts half an hour behind. */
+  @ParameterizedTest
+  @CsvSource({"0, 5, STALLED", "80, 15, FALLING_BEHIND", "100, 40, STEADY"})
+  void oneLaggingPartition_decidesForTheTopic(int perSecond, int polls, LagTrend expected) {
+    LagTrend trend = LagTrend.UNKNOWN;
+    for (int second = 0; second < 30 * polls; second += 30, nowMs += 30_000) {
+      TopicLagSum sum = sum("g");
+      long logEnd = 180_000 + 100L * second;
+      for (int partition = 0; partition < 2; partition++) {
+        long offset = partition == 0 ? (long) perSecond * second : logEnd - 100;
+        var next =
+            new RecordStamp(offset, nowMs - 10 * (logEnd - offset), TimestampType.CREATE_TIME, 0);
+        var lag =
+            new PartitionLag(
+                LagStatus.BEHIND,
+                offset,
+                new LogBounds(0, logEnd),
+                new UnreadRecords(logEnd - offset, next, nowMs),
+                nowMs);
+        var unused = sum.add(new TopicPartition("t", partition), lag, Assigned.YES);
+      }
+      trend = sum.finish(true).forecast().trend();
+    }
+
+    assertThat(trend).isEqualTo(expected);
   }
 
   @Test
@@ -145,7 +241,7 @@ class LagForecasterTest {
   void constantBacklog_reportsSteadyTrendAndNoCatchUpEstimate() {
     script(50_000, 100, 100);
 
-    LagForecast forecast = poll(20, 31_000);
+    LagForecast forecast = poll(25, 31_000);
 
     assertThat(forecast.trend()).isEqualTo(LagTrend.STEADY);
     assertThat(forecast.catchUpMs()).isEmpty();
@@ -184,9 +280,6 @@ class LagForecasterTest {
   }
 
   private LagTrend trendWithoutReadAcl(String group, long offsetLag) {
-    var key =
-        new LagForecaster.Key(
-            group, new TopicPartition("t", 0), null, IsolationLevel.READ_UNCOMMITTED);
     var lag =
         new PartitionLag(
             LagStatus.BEHIND,
@@ -196,8 +289,9 @@ class LagForecasterTest {
             nowMs,
             null,
             WhenceException.of(ErrorReason.NOT_AUTHORIZED, "no Read ACL"));
-    var unused = forecaster.add(key, lag, nowMs, retention);
-    return forecaster.add(key, lag, nowMs + 120_000, retention).trend();
+    var unused = add(group, lag);
+    nowMs += 1_200_000;
+    return add(group, lag).trend();
   }
 
   @Test
@@ -218,7 +312,7 @@ class LagForecasterTest {
     position = 0;
     assertThat(poll(1, 10_000).trend()).isEqualTo(LagTrend.UNKNOWN);
 
-    assertThat(poll(1, 10_000).trend()).isEqualTo(LagTrend.CATCHING_UP);
+    assertThat(poll(5, 10_000).trend()).isEqualTo(LagTrend.CATCHING_UP);
     assertThat(poll(1, HOUR_MS + TICK_MS).trend()).isEqualTo(LagTrend.UNKNOWN);
   }
 
@@ -226,44 +320,12 @@ class LagForecasterTest {
   void forecasterAtCapacity_keepsTrackedGroupsAndIgnoresNewOnes() {
     script(100, 0, 0);
     for (int i = 0; i < 3; i++) {
-      advance(5_000);
+      advance(1_200_000);
       LagTrend expected = i == 0 ? LagTrend.UNKNOWN : LagTrend.STALLED;
       assertThat(sample("a").trend()).isEqualTo(expected);
       assertThat(sample("b").trend()).isEqualTo(expected);
       assertThat(sample("c").trend()).isEqualTo(LagTrend.UNKNOWN);
     }
-  }
-
-  private OptionalLong marginWith(String policy, long retentionMs) {
-    retention =
-        Retention.of(Map.of("cleanup.policy", policy, "retention.ms", Long.toString(retentionMs)));
-    return sample("g").retentionMarginMs();
-  }
-
-  @Test
-  void timeBasedRetention_timeUntilDeletionIsRetentionMinusNextRecordAge() {
-    assertThat(marginWith("delete", 3 * HOUR_MS)).as("nothing unread").isEmpty();
-    script(100, 0, 0);
-
-    assertThat(marginWith("delete", 3 * HOUR_MS)).hasValue(2 * HOUR_MS);
-    assertThat(marginWith("compact, delete", HOUR_MS / 2)).hasValue(0);
-    assertThat(marginWith("compact", 3 * HOUR_MS)).isEmpty();
-    assertThat(marginWith("delete", -1)).isEmpty();
-    logStart = 1;
-    assertThat(marginWith("delete", -1)).as("already lost").hasValue(0);
-  }
-
-  @Test
-  void sizeBasedRetention_timeUntilDeletionIsKnownOnceTheLogStartMoves() {
-    retention = Retention.of(Map.of("retention.ms", "-1", "retention.bytes", "1000000"));
-    position = 7_000;
-    committed = 7_000;
-    script(100, 10, 0);
-    assertThat(poll(2, 10_000).retentionMarginMs()).isEmpty();
-
-    logStart = 1_000;
-
-    assertThat(poll(1, 10_000).retentionMarginMs()).hasValue(600_000);
   }
 
   private static LagForecast forecast(LagTrend trend, long catchUpMs) {

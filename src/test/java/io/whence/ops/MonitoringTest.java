@@ -38,8 +38,19 @@ class MonitoringTest {
   private static final Path RUNBOOKS = Path.of("docs/runbooks.md");
   private static final Set<String> TARGET_LABELS = Set.of("instance", "job", "namespace");
   private static final Set<String> FUNCTIONS =
-      Set.of("absent", "histogram_quantile", "increase", "max", "min", "rate", "sum", "topk");
-  private static final Set<String> KEYWORDS = Set.of("and", "by", "on", "or", "without");
+      Set.of(
+          "absent",
+          "histogram_quantile",
+          "increase",
+          "max",
+          "min",
+          "rate",
+          "sum",
+          "topk",
+          "last_over_time",
+          "max_over_time",
+          "min_over_time");
+  private static final Set<String> KEYWORDS = Set.of("and", "by", "on", "or", "unless", "without");
 
   /**
    * Counters that can be incremented during startup, before the first scrape. Prometheus's
@@ -49,9 +60,9 @@ class MonitoringTest {
       Set.of(
           LogMetric.WARNINGS, PreloadMetric.FAILURES, PreloadMetric.REBUILDS, GroupMetric.WARNINGS);
 
-  private static final Pattern TOKEN = Pattern.compile("[a-z_][a-z0-9_]*");
+  private static final Pattern TOKEN = Pattern.compile("ALERTS|[a-z_][a-z0-9_]*");
   private static final Pattern SELECTOR =
-      Pattern.compile("([a-z_][a-z0-9_]*)(?:\\{((?:[^}\"]|\"[^\"]*\")*)})?");
+      Pattern.compile("(ALERTS|[a-z_][a-z0-9_]*)(?:\\{((?:[^}\"]|\"[^\"]*\")*)})?");
   private static final Pattern MATCHER = Pattern.compile("(\\w+)(=~|!~|!=|=)\"([^\"]*)\"");
   private static final Pattern CALLS =
       Pattern.compile("whence_calls_seconds_(?:count|bucket)\\{([^}]*)}|whence_calls_seconds_");
@@ -79,6 +90,7 @@ class MonitoringTest {
       }
     }
     series.put("up", TARGET_LABELS);
+    series.put("ALERTS", Set.of("alertname", "alertstate"));
     series.put("jvm_memory_used_bytes", Set.of("instance", "job", "namespace", "area", "id"));
     series.put("jvm_threads_live_threads", TARGET_LABELS);
     series.put("process_cpu_usage", TARGET_LABELS);
@@ -221,7 +233,7 @@ class MonitoringTest {
   @Test
   void groupLagAlerts_aggregateAcrossServerInstances() throws IOException {
     Pattern lag =
-        Pattern.compile("((?:max|min) by \\(([^)]*)\\) \\()?(?:increase\\()?whence_group_lag_\\w+");
+        Pattern.compile("((?:max|min) by \\(([^)]*)\\) \\()?(?:\\w+\\()?whence_group_lag_\\w+");
     List<MatchResult> selectors =
         expressions().stream().flatMap(query -> lag.matcher(query).results()).toList();
     assertThat(selectors)
@@ -326,7 +338,8 @@ class MonitoringTest {
 
   /** Returns a query's series selectors, and fails on any unknown identifier. */
   private List<MatchResult> selectors(String query) {
-    String withoutGroupings = GROUPING.matcher(query).replaceAll(" ").replaceAll("\\[\\w+]", " ");
+    String withoutGroupings =
+        GROUPING.matcher(query).replaceAll(" ").replaceAll("\\[\\w+]( offset \\w+)?", " ");
     List<MatchResult> selectors = new ArrayList<>();
     SELECTOR
         .matcher(withoutGroupings)

@@ -279,6 +279,30 @@ class KafkaLagProcessIT {
     }
   }
 
+  @Test
+  void retentionMargin_followsSegmentTimestampsAndLogSize() throws Exception {
+    Map<String, String> oneDay =
+        Map.of("retention.ms", Long.toString(24 * HOUR_MS), "retention.bytes", "50000000000");
+    KafkaTopics.create(admin, new NewTopic("late", 1, (short) 1).configs(oneDay));
+    produce("late", 1, 1, 48, 1);
+    commit("late", "late", 0, 2);
+    deleteBefore("late", 2);
+    // Each batch has 70 bytes, so that a quarter of the limit is unread.
+    KafkaTopics.create(
+        admin, new NewTopic("full", 1, (short) 1).configs(Map.of("retention.bytes", "280")));
+    produce("full", 4, 3, 2, 1);
+    commit("full", "full", 0, 3);
+
+    eventually(
+        () ->
+            assertThat(gauge("retention_margin_seconds", "lean", "late"))
+                .isCloseTo(23 * 3_600.0, HALF_AN_HOUR));
+    eventually(
+        () ->
+            assertThat(gauge("retention_margin_seconds", "lean", "full"))
+                .isCloseTo(3 * 3_600.0, HALF_AN_HOUR));
+  }
+
   private static void assertUncommitted(GroupLag lag) {
     assertThat(lag.getState()).isEqualTo(GroupState.GROUP_STATE_STABLE);
     assertThat(lag.getSum().getPartitionsUncommitted()).isEqualTo(2);
@@ -305,7 +329,9 @@ class KafkaLagProcessIT {
     assertThat(server.metric(bytes)).isEqualTo(fetched);
     assertThat(gauge("retention_margin_seconds", "lean", "stopped"))
         .isCloseTo(16 * 3_600.0, HALF_AN_HOUR);
-    eventually(() -> assertThat(gauge("trend", "lean", "stopped")).isEqualTo(4));
+    assertThat(server.get("/q/metrics").body())
+        .as("no trend before a commit could be expected")
+        .doesNotContainPattern(series("trend", "lean", "stopped"));
 
     deleteBefore("orders", 2);
     awaitTimeLagHours("stopped", 7);

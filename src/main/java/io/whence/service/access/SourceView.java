@@ -121,6 +121,11 @@ final class SourceView implements LogSource {
     return source.topicConfigs(topics.stream().filter(this::isVisible).toList(), wait);
   }
 
+  @Override
+  public Uni<Map<String, Map<Integer, Long>>> logSizes(Collection<String> topics, BrokerWait wait) {
+    return source.logSizes(topics.stream().filter(this::isVisible).toList(), wait);
+  }
+
   private boolean isVisible(String topic) {
     return access.allows(Permission.LOOKUP, resource(topic));
   }

@@ -12,6 +12,8 @@ import io.whence.lag.LagMonitors;
 import io.whence.lag.LagStatus;
 import io.whence.lag.LagSum;
 import io.whence.lag.PartitionLag;
+import io.whence.lag.TopicLagSum;
+import io.whence.lag.TopicLagSum.Assigned;
 import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
 import io.whence.lookup.PartitionAccess;
@@ -41,7 +43,6 @@ import io.whence.v1.PartitionError;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -275,28 +276,43 @@ public final class LagHandler {
           GroupLag.newBuilder().setGroup(selected.name()).setExists(selected.group().isPresent());
       selected.members().addTo(result);
       LagSum sum = new LagSum();
-      Map<String, LagSum> topicSums = new TreeMap<>();
-      Set<TopicPartition> counted = new HashSet<>();
+      Map<String, TopicLagSum> topicSums = new TreeMap<>();
+      Map<TopicPartition, LagForecast> forecasts = new HashMap<>();
       for (Lookup lookup : selected.lookups()) {
         TopicPartition partition = lookup.partition();
         PartitionLagResult row = lagOrError(lookup, lags);
         statusCounts.merge(row.lag().status(), 1L, Long::sum);
-        LagForecast forecast = measurement.forecast(selected.name(), partition, row.lag());
+        // A partition requested twice has two results but counts once in the sum.
+        LagForecast forecast = forecasts.get(partition);
+        if (forecast == null) {
+          Assigned assigned = selected.members().assigned(partition);
+          forecast =
+              topicSums
+                  .computeIfAbsent(
+                      partition.topic(), topic -> measurement.sum(selected.name(), topic))
+                  .add(partition, row.lag(), assigned);
+          forecasts.put(partition, forecast);
+          sum.add(row.lag(), forecast, assigned == Assigned.YES);
+        }
         var message = row.message().toBuilder();
         LagProtos.addForecast(message, forecast);
         selected.members().addTo(message, partition);
         result.addPartitions(message);
-        // A partition requested twice has two results but counts once in the sum.
-        if (counted.add(partition)) {
-          boolean assigned = selected.members().isAssigned(partition);
-          sum.add(row.lag(), forecast, assigned);
-          topicSums
-              .computeIfAbsent(partition.topic(), topic -> new LagSum())
-              .add(row.lag(), forecast, assigned);
-        }
       }
-      topicSums.forEach((topic, topicSum) -> addHistory(selected, topic, topicSum, result));
+      sum.judgeByTopics(finish(selected, topicSums, result));
       return result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded())).build();
+    }
+
+    private List<LagSum> finish(
+        ExpandedQuery selected, Map<String, TopicLagSum> topicSums, GroupLag.Builder result) {
+      List<LagSum> totals = new ArrayList<>();
+      topicSums.forEach(
+          (topic, topicSum) -> {
+            LagSum total = topicSum.finish(selected.coversAllPartitions(topic));
+            addHistory(selected, topic, total, result);
+            totals.add(total);
+          });
+      return totals;
     }
 
     /**

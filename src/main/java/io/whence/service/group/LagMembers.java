@@ -2,6 +2,7 @@ package io.whence.service.group;
 
 import io.whence.commit.DescribedGroups;
 import io.whence.commit.Membership;
+import io.whence.lag.TopicLagSum.Assigned;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
@@ -45,8 +46,11 @@ final class LagMembers {
         : owners.keySet().stream().map(TopicPartition::topic).distinct().toList();
   }
 
-  boolean isAssigned(TopicPartition partition) {
-    return !isShareGroup() && owners.containsKey(partition);
+  Assigned assigned(TopicPartition partition) {
+    if (membership == null || isShareGroup()) {
+      return Assigned.UNKNOWN;
+    }
+    return owners.containsKey(partition) ? Assigned.YES : Assigned.NO;
   }
 
   private boolean isShareGroup() {

@@ -205,14 +205,29 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public Uni<Map<String, Map<String, String>>> topicConfigs(
       Collection<String> names, BrokerWait wait) {
-    Duration timeout =
-        Comparators.min(
-            MAX_CONFIG_WAIT,
-            components.options.timing().brokerTimeout(wait.cancellation()).dividedBy(4));
+    Duration timeout = optionalRequestTimeout(wait);
     return wait.await(timeout, () -> components.admin.configs(names, timeout), Map::values)
         .map(KafkaSource::availableConfigs)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(Map.of());
+  }
+
+  @Override
+  public Uni<Map<String, Map<Integer, Long>>> logSizes(Collection<String> names, BrokerWait wait) {
+    Duration timeout = optionalRequestTimeout(wait);
+    return wait.await(
+            timeout,
+            () -> LogSizes.describe(components.admin.client().client(), names, timeout),
+            List::of)
+        .map(sizes -> sizes.getNow(Map.of()))
+        .onFailure(BrokerWait::isOverloaded)
+        .recoverWithItem(Map.of());
+  }
+
+  private Duration optionalRequestTimeout(BrokerWait wait) {
+    return Comparators.min(
+        MAX_CONFIG_WAIT,
+        components.options.timing().brokerTimeout(wait.cancellation()).dividedBy(4));
   }
 
   private static Map<String, Map<String, String>> availableConfigs(

@@ -73,22 +73,25 @@ class LagProgressTest {
   }
 
   @Test
-  void getGroupLag_calledTwice_estimatesCatchUpTimeFromSlowestPartition() {
-    commit("g", 0, 100);
-    commit("g", 1, 100);
+  void getGroupLag_acrossSeveralCommits_estimatesCatchUpTimeFromSlowestPartition() {
+    clock.advance(3_600_000);
+    commit("g", 0, 0);
+    commit("g", 1, 0);
     GroupLag first = call();
-    clock.advance(10_000);
-    commit("g", 0, 600);
-    commit("g", 1, 200);
-
-    GroupLag second = call();
+    GroupLag last = first;
+    for (int i = 1; i <= 5; i++) {
+      clock.advance(10_000);
+      commit("g", 0, 100 * i);
+      commit("g", 1, 20 * i);
+      last = call();
+    }
 
     assertThat(first.getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_UNSPECIFIED);
     assertThat(first.getSum().hasCatchUpMs()).isFalse();
-    assertThat(second.getPartitions(0).getCatchUpMs()).isEqualTo(8_000);
-    assertThat(second.getPartitions(0).getTrendWindowMs()).isEqualTo(10_000);
-    assertThat(second.getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_CATCHING_UP);
-    assertThat(second.getSum().getCatchUpMs()).isEqualTo(80_000);
+    assertThat(last.getPartitions(0).getCatchUpMs()).isEqualTo(50_000);
+    assertThat(last.getPartitions(0).getTrendWindowMs()).isEqualTo(40_000);
+    assertThat(last.getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_CATCHING_UP);
+    assertThat(last.getSum().getCatchUpMs()).isEqualTo(450_000);
   }
 
   @Test

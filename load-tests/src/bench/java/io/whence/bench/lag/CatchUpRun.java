@@ -35,6 +35,11 @@ final class CatchUpRun {
   private long produced;
 
   /**
+   * The records are an hour old, because a group within two minutes already counts as keeping up.
+   */
+  private final long firstMs = System.currentTimeMillis() - 3_600_000;
+
+  /**
    * One group's estimated and actual catch-up time. The estimate is negative if Whence gave none.
    */
   record Result(int rate, double estimatedSeconds, double actualSeconds) {
@@ -66,9 +71,9 @@ final class CatchUpRun {
       produceUpTo(producer, backlog());
       long startMs = System.currentTimeMillis();
       tick(producer, 0);
-      var unused = query(); // Gives the server its first sample.
       while (System.currentTimeMillis() - startMs < seconds * 1000L / 3) {
         tick(producer, System.currentTimeMillis() - startMs);
+        var unused = query(); // The server finds the commits in successive samples.
       }
       long estimatedAtMs = System.currentTimeMillis() - startMs;
       List<GroupLag> estimates = query();
@@ -114,7 +119,14 @@ final class CatchUpRun {
   private void produceUpTo(KafkaProducer<byte[], byte[]> producer, long endOffset) {
     for (; produced < endOffset; produced++) {
       for (int partition = 0; partition < 2; partition++) {
-        var unused = producer.send(new ProducerRecord<>(TOPIC, partition, null, new byte[100]));
+        var unused =
+            producer.send(
+                new ProducerRecord<>(
+                    TOPIC,
+                    partition,
+                    firstMs + produced * 1000 / PRODUCED_PER_SECOND,
+                    null,
+                    new byte[100]));
       }
     }
     producer.flush();

@@ -1,0 +1,139 @@
+package io.whence.lag;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines whether a consumer gains or loses ground by comparing its lag at commits, in one
+ * partition or summed over a topic. Lag between commits only shows the commit cycle. Not
+ * thread-safe.
+ */
+final class CommitSeries {
+  /** A consumer whose commits are less than this far behind keeps up. Bursts cause such delays. */
+  static final long TOLERATED_LAG_MS = 120_000;
+
+  /** The latest commit is compared with one that is up to two of these periods older. */
+  private static final long PERIOD_MS = 900_000;
+
+  /** A consumer holds its distance if it moves through time within 1/20 of the clock's speed. */
+  private static final int SPEED_TOLERANCE = 20;
+
+  /**
+   * The lag at the first sample after a commit.
+   *
+   * @param backlog the offset lag; 0 if the commit passed the log end of the previous sample
+   * @param timeLagMs negative if unknown
+   * @param gapMs the time since the previous sample, within which the commit happened
+   */
+  record Commit(long timeMs, long backlog, long timeLagMs, long gapMs) {
+    /** Sums the last commits of partitions. The time lag is a high percentile, to skip outliers. */
+    static Commit sum(List<Commit> commits, long nowMs) {
+      long[] timeLags = commits.stream().mapToLong(Commit::timeLagMs).sorted().toArray();
+      return new Commit(
+          (long) commits.stream().mapToLong(Commit::timeMs).average().orElse((double) nowMs),
+          commits.stream().mapToLong(Commit::backlog).sum(),
+          commits.isEmpty() ? 0 : timeLags[(timeLags.length - 1) * 9 / 10],
+          commits.stream().mapToLong(Commit::gapMs).max().orElse(0));
+    }
+  }
+
+  private @Nullable Commit start;
+  private Commit nextStart;
+  private Commit extreme;
+  private Commit latest;
+  private LagTrend trend = LagTrend.UNKNOWN;
+
+  /** The most offsets that recently arrived between two samples. Smaller changes mean nothing. */
+  private float noise;
+
+  private float arrivalsPerMs;
+
+  CommitSeries(Commit first) {
+    nextStart = extreme = latest = first;
+    add(first);
+  }
+
+  Commit latest() {
+    return latest;
+  }
+
+  void addArrivals(long offsets, long gapMs) {
+    noise = Math.max((float) offsets, noise * (1 - (float) gapMs / (2 * PERIOD_MS)));
+    arrivalsPerMs = noise / (float) gapMs;
+  }
+
+  void add(Commit commit) {
+    latest = commit;
+    long reversal = (extreme.backlog - commit.backlog) * (trend == LagTrend.CATCHING_UP ? -1 : 1);
+    // Start over at a turning point, so that the earlier trend does not mask the new one.
+    if (start == null
+        || commit.backlog == 0
+        || (reversal > 2 * noise && extreme.timeMs > start.timeMs)) {
+      noise = start == null ? 0 : noise;
+      start = commit.backlog == 0 ? null : commit;
+      nextStart = extreme = commit;
+      trend = LagTrend.UNKNOWN;
+      return;
+    }
+    if (commit.timeMs - nextStart.timeMs >= PERIOD_MS) {
+      start = nextStart;
+      nextStart = commit;
+    }
+    LagTrend previous = trend;
+    trend = compare(start, commit);
+    extreme =
+        reversal <= 0 || (trend != previous && trend == LagTrend.CATCHING_UP) ? commit : extreme;
+  }
+
+  /**
+   * Neither lag decides alone. Time lag also grows while a consumer works off a spike, and the
+   * backlog also grows with the traffic of a consumer that holds its distance.
+   */
+  private LagTrend compare(Commit from, Commit to) {
+    long windowMs = to.timeMs - from.timeMs;
+    long growth = to.backlog - from.backlog;
+    long gapMs = Math.max(from.gapMs, to.gapMs);
+    long toleranceMs = Math.max(gapMs, windowMs / SPEED_TOLERANCE);
+    long driftMs = to.timeLagMs - from.timeLagMs;
+    boolean hasTimes = from.timeLagMs >= 0 && to.timeLagMs >= 0;
+    if (trend == LagTrend.FALLING_BEHIND && (growth > 0 || windowMs < PERIOD_MS)) {
+      return trend;
+    }
+    if (windowMs < 4 * gapMs) {
+      return LagTrend.UNKNOWN;
+    }
+    if (!isTolerated() && (hasTimes ? driftMs > toleranceMs && growth > 0 : growth > 2 * noise)) {
+      return LagTrend.FALLING_BEHIND;
+    }
+    boolean holdsDistance = hasTimes ? Math.abs(driftMs) <= toleranceMs : growth >= -noise;
+    if (!holdsDistance) {
+      return growth < -noise ? LagTrend.CATCHING_UP : LagTrend.UNKNOWN;
+    }
+    return toleranceMs > gapMs && (growth <= noise || windowMs >= PERIOD_MS)
+        ? LagTrend.STEADY
+        : LagTrend.UNKNOWN;
+  }
+
+  private boolean isTolerated() {
+    return latest.timeLagMs >= 0 && latest.timeLagMs < TOLERATED_LAG_MS;
+  }
+
+  LagForecast forecast(long nowMs) {
+    if (start == null || (isTolerated() && trend != LagTrend.FALLING_BEHIND)) {
+      return LagForecast.of(LagTrend.STEADY, nowMs - latest.timeMs + latest.gapMs, 0);
+    }
+    long windowMs = latest.timeMs - start.timeMs;
+    double shrinkage = (double) (start.backlog - latest.backlog);
+    // Estimate only once neither the timing of samples nor random arrivals can be off by a fifth.
+    boolean isPrecise =
+        latest.backlog >= 10 * noise
+            && shrinkage >= Math.max(10 * noise, 20 * Math.sqrt(arrivalsPerMs * (double) windowMs));
+    if (trend != LagTrend.CATCHING_UP || !isPrecise) {
+      return LagForecast.of(trend, windowMs, -1);
+    }
+    long catchUpMs = (long) Math.ceil((double) latest.backlog * (double) windowMs / shrinkage);
+    // Counting down to the next commit magnifies the error.
+    long elapsedMs = nowMs - latest.timeMs;
+    return LagForecast.of(trend, windowMs, catchUpMs > 3 * elapsedMs ? catchUpMs - elapsedMs : -1);
+  }
+}
