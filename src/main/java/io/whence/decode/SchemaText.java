@@ -74,11 +74,13 @@ public record SchemaText(String type, String text, Map<String, String> reference
     }
   }
 
-  /** Returns the message on one line, without the JSON parser's class names and settings. */
+  /** Returns the message on one line, without the parsers' class names and settings. */
   private static String summary(Exception failure) {
     String line =
         String.valueOf(failure.getMessage())
             .replaceFirst("^[\\w.]+Exception: ", "")
+            .replaceFirst(
+                "Unknown schema: \\S*UnresolvedSchema_\\d+", "its top-level type is unknown")
             .replaceAll("\\[Source: [^;]*; ([^]]*)]", "$1")
             .replaceAll("\\s+", " ");
     return Ascii.truncate(line, MAX_ERROR_CHARS, "...");

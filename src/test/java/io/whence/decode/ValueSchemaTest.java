@@ -87,6 +87,8 @@ class ValueSchemaTest {
           ` `                                              |   | empty
           {'type':'object','properties':{}}                |   | JSON Schema
           {'type':'record'                                 |   | invalid
+          {'type':'Record','name':'A','fields':[]}         |   | top-level type is unknown
+          {'type':'array','items':'a.Money'}               |   | a.Money
           'int'                                            | A | only Protobuf
           message A {} message B {}                        |   | not specified; the schema has A, B
           message A {}                                     | C | unknown or ambiguous
