@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -36,6 +37,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DecodeIT {
   private static final List<Sample> SAMPLES = RegistryFixtures.ALL.records();
   private static final long TIME = 1_709_949_600_000L;
+  private static final String UNION =
+      """
+      [{"type":"record","name":"Frozen","fields":[{"name":"id","type":"int"}]},
+       {"type":"record","name":"Closed","fields":[{"name":"id","type":"int"}]}]
+      """;
+  private static final String CUSTOMER = " --schema src/test/resources/registry/customer.proto";
 
   @TempDir private static Path directory;
   private static RecordsCluster cluster;
@@ -59,6 +66,8 @@ class DecodeIT {
             "whence.kafka.k.bootstrap=" + cluster.address(),
             "whence.kafka.k.client-properties=" + clientFile,
             "whence.kafka.k.start=never",
+            "whence.kafka.bare.bootstrap=" + cluster.address(),
+            "whence.kafka.bare.start=never",
             "whence.kafka.wrong.bootstrap=" + cluster.address(),
             "whence.kafka.wrong.start=never",
             "whence.kafka.wrong.schema-registry.url="
@@ -67,7 +76,8 @@ class DecodeIT {
 
   private static void fill() {
     List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
-    for (String topic : List.of("mixed", "accounts", "broken", "large", "growing")) {
+    for (String topic :
+        List.of("mixed", "accounts", "broken", "large", "growing", "plain", "linked", "glue")) {
       cluster.create(topic, 1, Map.of());
     }
     for (Sample sample : SAMPLES) {
@@ -83,6 +93,13 @@ class DecodeIT {
     records.add(record("accounts", Longs.toByteArray(20_000_000), new byte[] {1, 2}));
     records.add(record("broken", null, new byte[] {0, 0, 0, 3, 0, 9}));
     IntStream.range(0, 5).forEach(i -> records.add(record("large", null, new byte[600_000])));
+    records.add(record("plain", null, HexFormat.of().parseHex("0a03416e6e")));
+    records.add(record("plain", null, HexFormat.of().parseHex("0a03426f62")));
+    records.add(record("linked", null, HexFormat.of().parseHex("00000000010054")));
+    records.add(record("linked", null, HexFormat.of().parseHex("00000000010254")));
+    records.add(
+        record("glue", null, HexFormat.of().parseHex("0300b7b4a7f09c964e4aa687fb5de9ef0c6354")));
+    registry.registerInContext(".dc1", "linked-value", 1, FakeRegistry.schema("AVRO", UNION));
     cluster.send(records);
   }
 
@@ -112,6 +129,61 @@ class DecodeIT {
     assertThat(CliRun.of("read mixed:0 --max 100 --decode --format jsonl" + connection).lines())
         .isEqualTo(export.lines());
     assertThat(CliRun.of("read mixed:0 --decode" + connection).out()).contains("{\"id\":7,");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void schemaInAnotherContext_isFoundAndItsUnionBranchesAreSearchable(boolean serverless) {
+    String connection = " --format raw" + (serverless ? direct() : served("k"));
+
+    assertThat(CliRun.of("export linked --decode" + connection).lines())
+        .containsExactly("{\"id\":42}", "{\"id\":42}");
+    assertThat(CliRun.of("export linked --tag-unions --contains Closed" + connection).lines())
+        .containsExactly("{\"Closed\":{\"id\":42}}");
+    assertThat(CliRun.of("read linked:0 --tag-unions --max 1" + connection).lines())
+        .containsExactly("{\"Frozen\":{\"id\":42}}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void schemaFile_decodesValuesWithoutASchemaIdOrARegistry(boolean serverless) {
+    String connection = serverless ? " --bootstrap-server " + cluster.address() : served("bare");
+    String options = CUSTOMER + " --format raw" + connection;
+
+    assertThat(CliRun.of("export plain --contains Bob" + options).lines())
+        .containsExactly("{\"name\":\"Bob\"}");
+    assertThat(CliRun.of("read plain:0 --message shop.Customer" + options).lines())
+        .containsExactly("{\"name\":\"Ann\"}", "{\"name\":\"Bob\"}");
+    CliRun.of("export plain --message Order" + options).assertFailed(2, "has shop.Customer");
+    CliRun.of("export plain --message Order" + connection).assertFailed(2, "requires --schema");
+  }
+
+  @Test
+  void eventTimeOfARequest_isReadWithTheSchemaFile() throws IOException {
+    Path schema =
+        Files.writeString(directory.resolve("time.proto"), "message T { optional int64 t = 1; }");
+    cluster.create("timed", 1, Map.of());
+    cluster.send(List.of(record("timed", null, new byte[] {8, 42})));
+
+    assertThat(run("export timed --event-time value:/t,unit=s --schema " + schema).out())
+        .contains("\"eventTimestamp\":42000");
+  }
+
+  @Test
+  void nothingDecoded_oneLineGivesTheCauseAndTheRemedy() {
+    run("export plain --decode").assertFailed(0, "2 binary values without a schema ID", "--schema");
+    run("read plain:0 --decode").assertFailed(0, "2 binary values without a schema ID");
+    run("export glue --decode").assertFailed(0, "AWS Glue's framing, which is not supported");
+  }
+
+  @Test
+  void schemaFileThroughLauncherScript_isParsedWithTheCliClassPath() throws IOException {
+    Path avro = Files.writeString(directory.resolve("union.avsc"), UNION);
+    String script =
+        "export WHENCE_SKIP_BUILD=1; cd %s; ./whence read plain:0 --format raw%s%s; ./whence read plain:0 --schema=%s%3$s"
+            .formatted(Path.of("").toAbsolutePath(), CUSTOMER, served("bare"), avro);
+    assertThat(Command.run(List.of("bash", "-c", script), directory, Duration.ofMinutes(2)))
+        .contains("{\"name\":\"Ann\"}", "could not decode 2 records");
   }
 
   @Test
@@ -147,7 +219,7 @@ class DecodeIT {
     CliRun typed = run("export accounts --decode --key-format long");
     assertThat(typed.out())
         .contains("\"key\":{\"long\":\"20000000\"},\"value\":{\"base64\":\"AQI=\"}");
-    assertThat(typed.err()).hasLineCount(1).startsWith("whence: exported ");
+    assertThat(typed.err()).hasLineCount(2).contains("1 binary value without a schema ID");
     assertThat(run("export accounts --base64 --format raw").lines())
         .containsExactly("PTErMSwieCI=", "AQI=");
     assertThat(run("export accounts --format csv --key-format long").lines())
