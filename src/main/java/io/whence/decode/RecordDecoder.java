@@ -133,16 +133,6 @@ public final class RecordDecoder {
             registered.map(Decoded::schema).orElse(null), supplied.error() + "; " + other));
   }
 
-  /** Decodes a key whose topic is not known. */
-  public Optional<Decoded> decodeKey(byte @Nullable [] key, List<SourceRecord.Header> headers) {
-    return decodeKey("", key, headers);
-  }
-
-  /** Decodes a value whose topic is not known. */
-  public Optional<Decoded> decodeValue(byte @Nullable [] value, List<SourceRecord.Header> headers) {
-    return decodeValue("", value, headers);
-  }
-
   /**
    * Returns the schema ID of a key or value, or of its prefix alone, as decoding reads it.
    *

@@ -5,7 +5,7 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Plurals;
 import io.whence.v1.ReadRecord;
 
-/** Counts printed records that could not be decoded. Not thread-safe. */
+/** Counts printed records that could not be decoded, or had no schema. Not thread-safe. */
 final class DecodeFailures {
   /** Apicurio's prefix: the magic byte, and the high half of an eight-byte ID. */
   private static final ByteString LONG_ID_PREFIX = ByteString.copyFrom(new byte[5]);
@@ -15,10 +15,6 @@ final class DecodeFailures {
   private String firstFailure = "";
   private long withoutSchemaCount;
   private boolean resemblesApicurio = true;
-
-  DecodeFailures() {
-    this.decodes = false;
-  }
 
   DecodeFailures(DecodeOptions options) {
     this.decodes = options.decodes();

@@ -22,10 +22,6 @@ import java.util.Optional;
 final class EventTimes {
   private final Map<String, EventTimeExtractor> extractors = new HashMap<>();
 
-  EventTimes(String requestedField, Collection<String> topics, LogSource source, CallScope scope) {
-    this(requestedField, topics, source, scope, Optional.empty());
-  }
-
   /**
    * Creates the extractors. The request's decoder applies only to a requested field, because the
    * source's own event times must be those that it indexed.
