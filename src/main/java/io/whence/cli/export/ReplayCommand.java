@@ -173,7 +173,7 @@ public final class ReplayCommand implements Callable<Integer> {
                   output()
                       .warn(
                           name
-                              + " has no effect without --key or --contains, because replay copies bytes"));
+                              + " has no effect without --key, --contains or --where, because replay copies bytes"));
     }
     if (parseResult().hasMatchedOption("--key-format") && !selection.filters.hasKey()) {
       output().warn("--key-format has no effect without --key, because replay copies bytes");

@@ -118,13 +118,14 @@ record TopicInput(
 
   /**
    * Builds the export request. A replay copies raw bytes, so the request enables decoding only if a
-   * key or value filter needs it.
+   * key or value filter needs it, or if the event time needs a schema from the command line.
    */
   private ExportRecordsRequest request(long fromMs, long toMs) {
     ExportRecordsRequest request = selection.request(source, isolation, fromMs, toMs);
     return selection.filters.hasKeyOrValueFilter()
+            || (request.hasDecodeSettings() && !request.getEventTime().isEmpty())
         ? request
-        : request.toBuilder().clearDecode().clearKeepRawKeys().build();
+        : request.toBuilder().clearDecode().clearKeepRawKeys().clearDecodeSettings().build();
   }
 
   @Override
@@ -167,7 +168,7 @@ record TopicInput(
     reader.read(request, ranges);
     reader.reportOmissions(request, output);
     if (copiedEarlier + reader.records() == 0) {
-      selection.reportNoMatch(client, request, ranges);
+      selection.reportNoMatch(client, request, ranges, reader);
     }
   }
 }

@@ -260,7 +260,10 @@ class ReplayIT {
 
     run(replay).assertFailed(1, "60 records acknowledged", "--resume " + state);
     assertThat(copies("small")).isEqualTo(expected.subList(0, 60));
-    run(replay + " --limit 5").assertFailed(2, "other options");
+    assertThat(Files.readString(state)).contains("\"lastLeaderEpoch\": 0");
+    for (String change : List.of(" --limit 5", " --where /a=1", " --drop-header h")) {
+      run(replay + change).assertFailed(2, "other options");
+    }
     cluster.send(List.of(new ProducerRecord<>("growing", new byte[1])));
     var raise =
         new AlterConfigOp(new ConfigEntry("max.message.bytes", "9000"), AlterConfigOp.OpType.SET);
