@@ -11,6 +11,7 @@ import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.RecoveredFailures;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,6 +139,7 @@ public final class ResetApplier {
     try {
       return offsets.group(group);
     } catch (RuntimeException e) {
+      RecoveredFailures.logIfUnexpected("cannot read a group back after its reset", e);
       return Optional.empty();
     }
   }

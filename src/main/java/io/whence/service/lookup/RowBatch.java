@@ -5,6 +5,7 @@ import io.whence.lookup.PartitionReads;
 import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
+import io.whence.model.RecoveredFailures;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.SearchBatch;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,8 @@ final class RowBatch {
         }
       }
     } catch (RuntimeException e) {
+      RecoveredFailures.logIfUnexpected(
+          "cannot collect snapshots for a batch lookup; resolving the partitions one by one", e);
       return; // RowResolver retries each row and reports the failure.
     }
     hasSnapshots = true;
