@@ -26,7 +26,7 @@ export const isFuture = (ms, now) => ms > now + MINUTE;
 export function histogramWarnings({ partitions, serverTimeMs }, staleFrom) {
   const failed = partitions.filter((row) => row.error && !hasNoIndex(row));
   const partial = partitions.filter((row) => row.unindexedBuckets || hasNoIndex(row)).length;
-  const truncated = partitions.filter((row) => Number(row.bounds?.logStartOffset) > 0 && row.counts[0] === '0').length;
+  const truncated = partitions.filter((row) => row.startCut && !row.unindexedBuckets).length;
   return [
     warnings(
       staleFrom !== undefined &&

@@ -84,9 +84,11 @@ function windowResult(result, topicId) {
     'Partitions with records': `${bound}${count(ranges.length)} of ${count(answers.length)}`,
     'Other records in range': bound + count(sum(answers, (row) => row.outsideCount)),
   });
+  const untimed = sum(answers, (row) => row.untimedCount);
   const notes = warnings(
     failed > 0 && `${plural(failed, 'partition')} failed, so these results are incomplete.`,
     answers.some((row) => row.startCut) && 'Retention may have deleted records of this window.',
+    untimed > 0 && `These results omit ${plural(untimed, 'record')} without a time.`,
     param('committed') && 'Read committed results stop at the first open transaction of each partition.',
   );
   return html`

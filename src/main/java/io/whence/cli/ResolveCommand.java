@@ -137,6 +137,7 @@ final class ResolveCommand implements Callable<Integer> {
     }
     ResultView.report(
         response.getResultsList().stream().flatMap(r -> ResultView.of(r).stream()).toList(),
+        response.getEventTimesCount() > 0,
         stalenessNotes,
         output);
     stalenessNotes.print(output);

@@ -3,6 +3,7 @@ package io.whence.cli;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.StalenessNotes;
+import io.whence.cli.output.UntimedRecords;
 import io.whence.v1.BoundedResult;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampQueryResultOrBuilder;
@@ -17,6 +18,7 @@ record ResultView(
     PartitionError error,
     Optional<BoundedResult> bounded,
     boolean affectedByDeletion,
+    long untimedCount,
     Optional<Long> compactionCheckAgeMs) {
 
   static List<ResultView> of(TimestampQueryResultOrBuilder result) {
@@ -29,6 +31,7 @@ record ResultView(
                     answer.getError(),
                     ifSet(answer.hasBounded(), answer.getBounded()),
                     answer.getStartCut(),
+                    answer.getUntimedCount(),
                     ifSet(answer.hasCompactionCheckAgeMs(), answer.getCompactionCheckAgeMs())))
         .toList();
   }
@@ -43,6 +46,7 @@ record ResultView(
                     answer.getError(),
                     ifSet(answer.hasBounded(), answer.getBounded()),
                     answer.getStartCut(),
+                    answer.getUntimedCount(),
                     ifSet(answer.hasCompactionCheckAgeMs(), answer.getCompactionCheckAgeMs())))
         .toList();
   }
@@ -52,14 +56,20 @@ record ResultView(
   }
 
   /**
-   * Prints the notes about bounded results and deleted records, and adds the compacted partitions
-   * to {@code staleness}.
+   * Prints the notes about bounded results and deleted or untimed records, and adds the compacted
+   * partitions to {@code staleness}.
    */
-  static void report(List<ResultView> results, StalenessNotes staleness, OutputOptions output) {
+  static void report(
+      List<ResultView> results,
+      boolean isEventTime,
+      StalenessNotes staleness,
+      OutputOptions output) {
     BoundedResults.printSummaryNote(
         results.stream().flatMap(result -> result.bounded.stream()).toList(), output);
     PartitionSet affected = new PartitionSet();
+    UntimedRecords untimed = new UntimedRecords();
     for (ResultView result : results) {
+      untimed.add(result.topic, result.partition, result.untimedCount);
       if (result.affectedByDeletion) {
         affected.add(result.topic, result.partition);
       }
@@ -67,5 +77,8 @@ record ResultView(
           ageMs -> staleness.addCompactedPartition(result.topic, result.partition, ageMs));
     }
     output.warnAboutDeletedRecords(affected);
+    if (!output.json()) {
+      untimed.warn(isEventTime, output);
+    }
   }
 }

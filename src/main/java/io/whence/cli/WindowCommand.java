@@ -96,6 +96,7 @@ final class WindowCommand implements Callable<Integer> {
     }
     ResultView.report(
         response.getResultsList().stream().flatMap(r -> ResultView.of(r).stream()).toList(),
+        response.getEventTimesCount() > 0,
         stalenessNotes,
         output);
     tally.printFailures(output);

@@ -38,6 +38,9 @@ public final class LogSnapshot {
 
   private final long activeSegmentMinMs;
 
+  private final long maxDeletedMs;
+  private final long untimedCount;
+
   /** All segments but the last. */
   private final SegmentTable sealed;
 
@@ -51,6 +54,7 @@ public final class LogSnapshot {
   private final @Nullable TimelineSearch committedTimelines;
   private final @Nullable UnreplicatedPrefix unreplicatedPrefix;
   private final LeaderEpochs epochs;
+  private final DeletedRecords deleted;
 
   /** Creates a snapshot. Segments and corrupt ranges must be in offset order. */
   public LogSnapshot(
@@ -82,6 +86,17 @@ public final class LogSnapshot {
       AbortedTransactions transactions,
       List<Damage> damages,
       @Nullable TimelineSearch committedTimelines) {
+    this(sealed, last, extent, transactions, damages, committedTimelines, DeletedRecords.UNKNOWN);
+  }
+
+  private LogSnapshot(
+      SegmentTable sealed,
+      @Nullable SegmentView last,
+      LogExtent extent,
+      AbortedTransactions transactions,
+      List<Damage> damages,
+      @Nullable TimelineSearch committedTimelines,
+      DeletedRecords deleted) {
     this.sealed = sealed;
     this.last = last;
     this.transactions = transactions;
@@ -90,6 +105,10 @@ public final class LogSnapshot {
     this.highWatermark = extent.highWatermark();
     this.unreplicatedPrefix = extent.unreplicatedPrefix();
     this.epochs = extent.epochs();
+    this.deleted = deleted;
+    this.maxDeletedMs = logStartOffset == 0 ? -1 : deleted.maxMs();
+    long untimedInLast = last == null ? 0 : last.index().timestamps().withoutTimestampCount();
+    this.untimedCount = sealed.untimedCount() + untimedInLast - deleted.storedUntimedCount();
     // If an open transaction began below the log start, no offset in the log is stable.
     long firstOpen = transactions.firstOpenOffset().orElse(highWatermark);
     this.lastStableOffset = Math.max(logStartOffset, Math.min(firstOpen, highWatermark));
@@ -158,6 +177,16 @@ public final class LogSnapshot {
    */
   public @Nullable UnreplicatedPrefix unreplicatedPrefix() {
     return unreplicatedPrefix;
+  }
+
+  /** Returns whether a deleted record may have had a timestamp at or after the given one. */
+  public boolean mayHaveDeletedAtOrAfter(long timestampMs) {
+    return Math.max(timestampMs, 0) <= maxDeletedMs;
+  }
+
+  /** Counts the local data records without a timestamp, at read_uncommitted. */
+  public long untimedCount() {
+    return untimedCount;
   }
 
   public long highWatermark() {
@@ -434,13 +463,16 @@ public final class LogSnapshot {
   public LogSnapshot withCommittedTimelines(TimelineBudget budget) {
     return transactions == AbortedTransactions.NONE
         ? this
-        : new LogSnapshot(
-            sealed,
-            last,
-            new LogExtent(logStartOffset, highWatermark, unreplicatedPrefix, epochs),
-            transactions,
-            damages,
-            CommittedTimelines.of(this, budget).orElse(null));
+        : with(CommittedTimelines.of(this, budget).orElse(null), deleted);
+  }
+
+  LogSnapshot with(DeletedRecords newDeleted) {
+    return with(committedTimelines, newDeleted);
+  }
+
+  private LogSnapshot with(@Nullable TimelineSearch newCommitted, DeletedRecords newDeleted) {
+    LogExtent extent = new LogExtent(logStartOffset, highWatermark, unreplicatedPrefix, epochs);
+    return new LogSnapshot(sealed, last, extent, transactions, damages, newCommitted, newDeleted);
   }
 
   public AbortedTransactions transactions() {

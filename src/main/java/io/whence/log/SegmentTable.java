@@ -25,16 +25,21 @@ public final class SegmentTable {
   /** The index of the last segment that has timestamps, or -1 if there is none. */
   private final int lastWithTimestamps;
 
+  private final long untimedCount;
+
   public SegmentTable(List<SegmentView> segments) {
     this.segments = segments.toArray(SegmentView[]::new);
     this.maxMsUpTo = new long[this.segments.length];
     this.minMsFrom = new long[this.segments.length];
     long maxMs = Long.MIN_VALUE;
+    long untimed = 0;
     for (int i = 0; i < this.segments.length; i++) {
       // The first segment's timestamp range may include deleted records.
       maxMs = i == 0 ? maxMs : Math.max(maxMs, timestamps(i).maxMs());
       maxMsUpTo[i] = maxMs;
+      untimed += timestamps(i).withoutTimestampCount();
     }
+    untimedCount = untimed;
     int candidate = this.segments.length - 1;
     while (candidate >= 0 && timestamps(candidate).maxTimestampMs().isEmpty()) {
       candidate--;
@@ -64,6 +69,11 @@ public final class SegmentTable {
 
   int count() {
     return segments.length;
+  }
+
+  /** Counts the records without a timestamp, including deleted ones. */
+  long untimedCount() {
+    return untimedCount;
   }
 
   SegmentView segment(int i) {

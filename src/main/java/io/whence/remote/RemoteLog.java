@@ -2,6 +2,7 @@ package io.whence.remote;
 
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
+import io.whence.model.LogStartSample;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.Arrays;
@@ -43,6 +44,9 @@ public final class RemoteLog {
 
   /** Large enough for one batch of the Java producer's default size. */
   private static final int FIRST_FETCH_BYTES = 20 << 10;
+
+  /** Large enough that the fetches of a probe cover a sample of small records. */
+  private static final int SAMPLE_FETCH_BYTES = 256 << 10;
 
   private static final Comparator<Scan> PRIORITY =
       Comparator.comparing((Scan scan) -> !scan.isExemptFromBudget())
@@ -152,6 +156,13 @@ public final class RemoteLog {
       throw pendingOrFailure(() -> !scan.isPending());
     }
     return scan;
+  }
+
+  /** Scans the offsets of a {@link LogStartSample}. */
+  Scan scanLogStart() {
+    long start = bounds().logStartOffset();
+    minFetchBytes = Math.max(minFetchBytes, SAMPLE_FETCH_BYTES);
+    return scan(Scan.Purpose.PROBE, start, start + LogStartSample.OFFSETS, TimeFilter.ANY);
   }
 
   /**

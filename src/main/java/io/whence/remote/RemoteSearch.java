@@ -2,6 +2,7 @@ package io.whence.remote;
 
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
+import io.whence.model.LogStartSample;
 import io.whence.model.OffsetRange;
 import io.whence.model.Origin;
 import io.whence.model.Outcome;
@@ -203,6 +204,19 @@ public final class RemoteSearch {
           Math.max(largestSoFarMs, firstFrom(offset).map(RecordStamp::timestampMs).orElse(-1L));
     }
     return Math.max(largestSoFarMs, summarize(lowerBoundAfter(largestSoFarMs), end()).maxMs());
+  }
+
+  /** Samples the oldest records. Returns empty if the scan stops early or the leader fails. */
+  public Optional<LogStartSample> sampleLogStart() {
+    try {
+      Scan scan = log.scanLogStart();
+      return scan.isComplete() ? Optional.of(scan.sample().copy()) : Optional.empty();
+    } catch (WhenceException e) {
+      if (isUnavailable(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /** Summarizes {@code [from, to)}, or fails if the scan stops early. */

@@ -1,5 +1,6 @@
 package io.whence.remote;
 
+import io.whence.model.LogStartSample;
 import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ final class Scan {
 
   private final Spec spec;
   private final RecordSummary summary;
+  private final LogStartSample sample = new LogStartSample();
   private long position;
   private int fetchCount;
   private boolean reachedHorizon;
@@ -62,6 +64,11 @@ final class Scan {
 
   RecordSummary summary() {
     return summary;
+  }
+
+  /** Returns the timestamps that this request has scanned. Resume tokens do not store them. */
+  LogStartSample sample() {
+    return sample;
   }
 
   long position() {
@@ -121,6 +128,7 @@ final class Scan {
     } else if (record.offset() >= position) {
       boolean matches = spec.filter().matches(record.timestampMs());
       summary.add(record, matches);
+      sample.add(record.timestampMs());
       position = matches && spec.purpose() == Purpose.FIRST ? spec.to() : record.offset() + 1;
     }
   }

@@ -283,21 +283,29 @@ final class GroupOffsetTranslator {
     Instant time = Instant.ofEpochMilli(timestampMs);
     Resolution found = mirrorLog.resolve(new Position.AtOrAfter(timestampMs)).value();
     String reason = "the first record at or after " + time + ", " + description;
-    return switch (found.outcome()) {
-      case FOUND -> flagIfUnreliable(TargetOffset.hit(found.offset(), reason), found);
-      case NO_TIMESTAMP -> fallBackToLogStart(mirrorLog, "no record has a timestamp");
-      case AFTER_END, EMPTY -> {
-        String noMatchReason = "no record at or after " + time + ", " + description;
-        yield groupHasNoLag
-            ? TargetOffset.hit(found.bounds().endOffset(), noMatchReason + ": the log end")
-            : TargetOffset.fallback(
-                found.bounds().endOffset(),
-                noMatchReason
-                    + ", has been mirrored yet; falls back to the log end, "
-                    + found.bounds().endOffset());
-      }
-      default -> throw new IllegalStateException("unexpected outcome " + found.outcome());
-    };
+    TargetOffset offset =
+        switch (found.outcome()) {
+          case FOUND -> flagIfUnreliable(TargetOffset.hit(found.offset(), reason), found);
+          case NO_TIMESTAMP -> fallBackToLogStart(mirrorLog, "no record has a timestamp");
+          case AFTER_END, EMPTY -> {
+            String noMatchReason = "no record at or after " + time + ", " + description;
+            yield groupHasNoLag
+                ? TargetOffset.hit(found.bounds().endOffset(), noMatchReason + ": the log end")
+                : TargetOffset.fallback(
+                    found.bounds().endOffset(),
+                    noMatchReason
+                        + ", has been mirrored yet; falls back to the log end, "
+                        + found.bounds().endOffset());
+          }
+          default -> throw new IllegalStateException("unexpected outcome " + found.outcome());
+        };
+    if (found.affectedByDeletion()) {
+      offset =
+          offset.withWarning(
+              "the log starts at %s: older records were deleted, possibly unread"
+                  .formatted(found.bounds().logStartOffset()));
+    }
+    return TargetFinder.warnAboutUntimedRecords(offset, mirrorLog);
   }
 
   private static TargetOffset flagIfUnreliable(TargetOffset target, Resolution found) {
@@ -308,12 +316,7 @@ final class GroupOffsetTranslator {
           "the target topic uses LogAppendTime, so its timestamps may differ from the"
               + " original topic's");
     }
-    return found.affectedByDeletion()
-        ? target.withWarning(
-            "the log starts at "
-                + found.bounds().logStartOffset()
-                + ": older records were deleted, possibly unread")
-        : target;
+    return target;
   }
 
   private TargetOffset fallBackToLogStart(LogView mirrorLog, String problem) {

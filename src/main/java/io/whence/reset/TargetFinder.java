@@ -58,32 +58,46 @@ final class TargetFinder {
   private TargetOffset atOrAfter(long timestampMs, LogView log) {
     Instant time = Instant.ofEpochMilli(timestampMs);
     Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
-    return switch (found.outcome()) {
-      case FOUND -> {
-        TargetOffset match =
-            TargetOffset.hit(found.offset(), "the first record at or after " + time);
-        yield found.affectedByDeletion()
-            ? match.withWarning(deletedRecordsWarning(found.bounds(), time))
-            : match;
-      }
-      case AFTER_END -> fallBackToLogEnd(found.bounds(), "no record at or after " + time + " yet");
-      default -> fallBackWhenNoTimestamps(found);
-    };
+    TargetOffset offset =
+        switch (found.outcome()) {
+          case FOUND -> TargetOffset.hit(found.offset(), "the first record at or after " + time);
+          case AFTER_END ->
+              fallBackToLogEnd(found.bounds(), "no record at or after " + time + " yet");
+          default -> fallBackWhenNoTimestamps(found);
+        };
+    return withOmissions(offset, found, "at or after " + time, log);
   }
 
-  private static String deletedRecordsWarning(LogBounds bounds, Instant time) {
-    return "the log starts at "
-        + bounds.logStartOffset()
-        + ": older records were deleted, and some may have been at or after "
-        + time;
+  /** Warns about the deleted and untimed records that could have been the target. */
+  private static TargetOffset withOmissions(
+      TargetOffset offset, Resolution found, String condition, LogView log) {
+    TargetOffset result = offset;
+    if (found.affectedByDeletion()) {
+      result =
+          result.withWarning(
+              "the log starts at %s: older records were deleted, and some may have been %s"
+                  .formatted(found.bounds().logStartOffset(), condition));
+    }
+    return warnAboutUntimedRecords(result, log);
+  }
+
+  static TargetOffset warnAboutUntimedRecords(TargetOffset offset, LogView log) {
+    long count = log.untimedCount();
+    return count == 0
+        ? offset
+        : offset.withWarning(
+            "%s of the partition's records %s no timestamp or usable event time, and may be skipped"
+                .formatted(count, count == 1 ? "has" : "have"));
   }
 
   private TargetOffset maxTimestamp(LogView log) {
     Resolution found = log.resolve(new Position.MaxTimestamp()).value();
-    return switch (found.outcome()) {
-      case FOUND -> TargetOffset.hit(found.offset(), "the record with the largest timestamp");
-      default -> fallBackWhenNoTimestamps(found);
-    };
+    TargetOffset offset =
+        switch (found.outcome()) {
+          case FOUND -> TargetOffset.hit(found.offset(), "the record with the largest timestamp");
+          default -> fallBackWhenNoTimestamps(found);
+        };
+    return withOmissions(offset, found, "newer than all remaining ones", log);
   }
 
   private static TargetOffset fallBackWhenNoTimestamps(Resolution found) {

@@ -1,6 +1,7 @@
 package io.whence.reset;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The offset that the target of a consumer group reset resolves to in one partition. Immutable.
@@ -31,6 +32,7 @@ record TargetOffset(Kind kind, long offset, String reason, List<String> warnings
   }
 
   TargetOffset withWarning(String warning) {
-    return new TargetOffset(kind, offset, reason, List.of(warning));
+    return new TargetOffset(
+        kind, offset, reason, Stream.concat(warnings.stream(), Stream.of(warning)).toList());
   }
 }

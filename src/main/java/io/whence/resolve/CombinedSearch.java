@@ -1,6 +1,7 @@
 package io.whence.resolve;
 
 import io.whence.model.LogBounds;
+import io.whence.model.LogStartSample;
 import io.whence.model.OffsetRange;
 import io.whence.model.Origin;
 import io.whence.model.RecordStamp;
@@ -83,12 +84,40 @@ final class CombinedSearch implements RecordSearch {
         .or(() -> searchReplica(log -> log.firstFrom(startOffset)));
   }
 
+  /**
+   * Applies the estimate of a {@link LogStartSample}. The oldest records may be in slow tiered
+   * storage, so they are fetched only if the first match is among them but not the first of them.
+   */
   @Override
-  public boolean isFirstRecord(long offset) {
-    return searchReplica(log -> log.firstFrom(prefixEndOffset()))
+  public boolean mayHaveDeletedAtOrAfter(long timestampMs) {
+    long start = bounds().logStartOffset();
+    if (start == 0) {
+      return false;
+    }
+    long fromMs = Math.max(timestampMs, 0);
+    long match =
+        firstAtOrAfter(start, fromMs).map(RecordStamp::offset).orElse(bounds().endOffset());
+    if (!hasTimestampBelow(match)) {
+      return true;
+    }
+    if (match - start >= LogStartSample.OFFSETS) {
+      return false;
+    }
+    LogStartSample sample = prefixSearch.sampleLogStart().orElse(null);
+    if (sample == null) {
+      return true;
+    }
+    if (replica != null) {
+      replica.sample(start + LogStartSample.OFFSETS, sample);
+    }
+    return fromMs <= sample.maxDeletedMs(bounds().endOffset() - start);
+  }
+
+  private boolean hasTimestampBelow(long offset) {
+    return searchReplica(log -> log.firstAtOrAfter(prefixEndOffset(), 0))
             .filter(first -> first.offset() < offset)
-            .isEmpty()
-        && prefixSearch.lastBefore(offset, TimeFilter.ANY).isEmpty();
+            .isPresent()
+        || prefixSearch.lastBefore(offset, TimeFilter.HAS_TIMESTAMP).isPresent();
   }
 
   @Override

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     index and that a consumer can read
  * @param unindexedBuckets the number of leading buckets that may also contain unindexed records
  * @param unindexedRange the offset range of the unindexed records; null if all counts are exact
+ * @param affectedByDeletion whether deleted records may have been in a bucket
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Histogram(
@@ -20,6 +21,7 @@ public record Histogram(
     int unindexedBuckets,
     @Nullable OffsetRange unindexedRange,
     LogBounds bounds,
+    boolean affectedByDeletion,
     Origin origin) {
   /**
    * Creates a histogram with zero counts for a partition that has no local index, using the log
@@ -28,8 +30,9 @@ public record Histogram(
   public static Histogram withoutIndex(TimeBuckets buckets, LogBounds bounds) {
     long[] counts = new long[buckets.count()];
     OffsetRange logRange = new OffsetRange(bounds.logStartOffset(), bounds.endOffset());
+    boolean isTrimmed = bounds.logStartOffset() > 0;
     return logRange.startOffset() == logRange.endOffset()
-        ? new Histogram(counts, 0, null, bounds, Origin.BROKER)
-        : new Histogram(counts, counts.length, logRange, bounds, Origin.BROKER);
+        ? new Histogram(counts, 0, null, bounds, isTrimmed, Origin.BROKER)
+        : new Histogram(counts, counts.length, logRange, bounds, isTrimmed, Origin.BROKER);
   }
 }

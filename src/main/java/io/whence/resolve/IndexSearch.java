@@ -6,6 +6,7 @@ import io.whence.log.RecordVisitor;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
+import io.whence.model.LogStartSample;
 import io.whence.model.OffsetRange;
 import io.whence.model.Origin;
 import io.whence.model.RecordStamp;
@@ -75,22 +76,8 @@ final class IndexSearch implements RecordSearch {
   }
 
   @Override
-  public boolean isFirstRecord(long offset) {
-    if (log.unreplicatedPrefix() != null) {
-      return false;
-    }
-    // Avoid reading records if a block summary already shows an earlier visible record. Check two
-    // blocks, because the first block may be partly below the log start offset.
-    boolean hasBlock = blocks.moveToStart();
-    for (int blocksChecked = 0;
-        hasBlock && blocksChecked < 2 && blocks.endOffset() <= offset;
-        blocksChecked++) {
-      if (blocks.isWhollyVisible() && blocks.recordCount() > 0) {
-        return false;
-      }
-      hasBlock = blocks.moveToNext();
-    }
-    return firstFrom(bounds.logStartOffset()).filter(first -> first.offset() < offset).isEmpty();
+  public boolean mayHaveDeletedAtOrAfter(long timestampMs) {
+    return log.mayHaveDeletedAtOrAfter(timestampMs);
   }
 
   @Override
@@ -139,6 +126,21 @@ final class IndexSearch implements RecordSearch {
       if (!isBlockWithin(range) || !visitor.visitBlock(blocks)) {
         blocks.readRecords(inRange);
       }
+      hasBlock = blocks.moveToNext();
+    }
+  }
+
+  /** Adds the visible records below an offset to a sample. */
+  void sample(long endOffset, LogStartSample sample) {
+    boolean hasBlock = blocks.moveToStart();
+    while (hasBlock && blocks.startOffset() < endOffset) {
+      blocks.readRecords(
+          (batch, record) -> {
+            if (record.offset() < endOffset) {
+              sample.add(record.timestampMs());
+            }
+            return true;
+          });
       hasBlock = blocks.moveToNext();
     }
   }

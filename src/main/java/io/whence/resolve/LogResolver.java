@@ -134,17 +134,20 @@ public final class LogResolver implements PartitionResolver {
         new RecordTally(buckets.fromMs(), buckets.toMs(), buckets.widthMs(), counts);
     Origin origin = countBuckets(log, buckets, isolation, cancellation, new TallyCounter(tally));
     LogBounds bounds = log.bounds(isolation);
+    boolean affectedByDeletion =
+        buckets.toMs() > 0 && log.mayHaveDeletedAtOrAfter(buckets.fromMs());
     UnreplicatedPrefix prefix = log.unreplicatedPrefix();
     if (prefix == null
         || prefix.startOffset() >= bounds.endOffset()
         || !prefix.mayContainAtOrAfter(Math.max(0, buckets.fromMs()))) {
-      return new Histogram(counts, 0, null, bounds, origin);
+      return new Histogram(counts, 0, null, bounds, affectedByDeletion, origin);
     }
     return new Histogram(
         counts,
         buckets.indexOf(Math.min(prefix.timestampBoundMs(), buckets.toMs()) - 1) + 1,
         new OffsetRange(prefix.startOffset(), Math.min(prefix.endOffset(), bounds.endOffset())),
         bounds,
+        affectedByDeletion,
         origin);
   }
 

@@ -40,6 +40,11 @@ public interface LogView {
 
   LogBounds bounds();
 
+  /** Counts the indexed records without a timestamp, at read_uncommitted. */
+  default long untimedCount() {
+    return snapshot().map(LogSnapshot::untimedCount).orElse(0L);
+  }
+
   Bounded<Resolution> resolve(Position position);
 
   Bounded<WindowResolution> resolveWindow(PartitionResolver resolver, TimeWindow window);

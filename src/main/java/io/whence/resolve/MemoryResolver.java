@@ -66,26 +66,13 @@ final class MemoryResolver {
     boolean found = searchResult == Result.FOUND;
     long end = found ? hit.offset() : result.endOffset();
     requireReadable(log, result.logStartOffset(), end, targetMs, isolation);
+    result.setAffectedByDeletion(log.mayHaveDeletedAtOrAfter(targetMs));
     if (!found) {
       return setNoMatchAtOrAfterTarget(log, search, isolation, result);
     }
     result.setFound(hit.offset());
     setRecord(hit, result);
-    return !hasDeletedRecords(result)
-        || log.unreplicatedPrefix() != null
-        || markAffectedByDeletionIfFirst(search, result);
-  }
-
-  /**
-   * Marks the result as affected by deletion if the match is the first remaining record in the log,
-   * because an earlier, deleted record might have matched too. Returns false if a required timeline
-   * is not loaded.
-   */
-  private boolean markAffectedByDeletionIfFirst(TimelineSearch search, PositionResult result) {
-    Result firstRecordSearch = search.first(scratchHit);
-    result.setAffectedByDeletion(
-        firstRecordSearch == Result.FOUND && scratchHit.offset() == result.offset());
-    return firstRecordSearch != Result.NOT_LOADED;
+    return true;
   }
 
   private boolean atOrBefore(
@@ -102,7 +89,8 @@ final class MemoryResolver {
     requireReadable(
         log, found ? hit.offset() + 1 : result.logStartOffset(), result.endOffset(), isolation);
     if (!found) {
-      return setNoMatchOutcome(search, Outcome.BEFORE_START, hasDeletedRecords(result), result);
+      result.setAffectedByDeletion(hasDeletedRecords(result));
+      return setNoMatchOutcome(search, Outcome.BEFORE_START, result);
     }
     result.setFound(hit.offset());
     setRecord(hit, result);
@@ -178,6 +166,7 @@ final class MemoryResolver {
     }
     long fromMs = searchResult == Result.FOUND ? hit.timestampMs() : Long.MIN_VALUE;
     requireReadable(log, result.logStartOffset(), result.endOffset(), fromMs, isolation);
+    result.setAffectedByDeletion(log.mayHaveDeletedAtOrAfter(fromMs));
     if (searchResult == Result.NONE) {
       return setEmptyOrNoTimestampOutcome(search, result);
     }
@@ -195,24 +184,21 @@ final class MemoryResolver {
     if (log.unreplicatedPrefix() != null && search.anyRecord(true, scratchHit) == Result.NONE) {
       requireReadable(log, result.logStartOffset(), result.endOffset(), isolation);
     }
-    return setNoMatchOutcome(search, Outcome.AFTER_END, false, result);
+    return setNoMatchOutcome(search, Outcome.AFTER_END, result);
   }
 
   private boolean setNoMatchOutcome(
-      TimelineSearch search,
-      Outcome outcomeIfTimestamped,
-      boolean affectedByDeletionIfTimestamped,
-      PositionResult result) {
+      TimelineSearch search, Outcome outcomeIfTimestamped, PositionResult result) {
+
     Result timestampedSearch = search.anyRecord(true, scratchHit);
     if (timestampedSearch == Result.NOT_LOADED) {
       return false;
     }
     if (timestampedSearch == Result.FOUND) {
       result.setNotFound(outcomeIfTimestamped);
-      result.setAffectedByDeletion(affectedByDeletionIfTimestamped);
+
       return true;
     }
-    result.setAffectedByDeletion(hasDeletedRecords(result));
     return setEmptyOrNoTimestampOutcome(search, result);
   }
 

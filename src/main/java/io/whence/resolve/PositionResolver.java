@@ -46,10 +46,10 @@ final class PositionResolver {
       if (!search.hasRecords(/* timestampedOnly= */ true)) {
         search.requireAllReadable();
       }
-      return noMatchResolution(Outcome.AFTER_END, false);
+      return noMatchResolution(Outcome.AFTER_END, search.mayHaveDeletedAtOrAfter(targetMs));
     }
     RecordStamp record = hit.get();
-    return foundResolution(record.offset(), record, 0, isFirstAfterDeletedRecords(record));
+    return foundResolution(record.offset(), record, 0, search.mayHaveDeletedAtOrAfter(targetMs));
   }
 
   private Resolution atOrBefore(long targetMs) {
@@ -95,17 +95,10 @@ final class PositionResolver {
     Optional<RecordStamp> hit = search.firstWithMaxTimestamp();
     search.requireReadable(
         logStartOffset, endOffset, hit.map(RecordStamp::timestampMs).orElse(Long.MIN_VALUE));
-    return hit.map(record -> foundResolution(record.offset(), record, 0, false))
-        .orElseGet(
-            () ->
-                new Resolution(
-                    outcomeUnlessLogIsEmpty(Outcome.NO_TIMESTAMP),
-                    0,
-                    null,
-                    0,
-                    search.bounds(),
-                    false,
-                    search.origin()));
+    boolean affectedByDeletion =
+        search.mayHaveDeletedAtOrAfter(hit.map(RecordStamp::timestampMs).orElse(0L));
+    return hit.map(record -> foundResolution(record.offset(), record, 0, affectedByDeletion))
+        .orElseGet(() -> noMatchResolution(Outcome.NO_TIMESTAMP, affectedByDeletion));
   }
 
   private Resolution foundResolution(
@@ -120,23 +113,17 @@ final class PositionResolver {
         search.origin());
   }
 
-  private Resolution noMatchResolution(
-      Outcome outcomeIfTimestamped, boolean affectedByDeletionIfTimestamped) {
+  private Resolution noMatchResolution(Outcome outcomeIfTimestamped, boolean affectedByDeletion) {
     boolean hasTimestamps = search.hasRecords(/* timestampedOnly= */ true);
     Outcome outcome =
         hasTimestamps ? outcomeIfTimestamped : outcomeUnlessLogIsEmpty(Outcome.NO_TIMESTAMP);
-    boolean affectedByDeletion =
-        hasTimestamps ? affectedByDeletionIfTimestamped : hasDeletedRecords();
+
     return new Resolution(
         outcome, 0, null, 0, search.bounds(), affectedByDeletion, search.origin());
   }
 
   private Outcome outcomeUnlessLogIsEmpty(Outcome outcomeIfNotEmpty) {
     return search.hasRecords(/* timestampedOnly= */ false) ? outcomeIfNotEmpty : Outcome.EMPTY;
-  }
-
-  private boolean isFirstAfterDeletedRecords(RecordStamp record) {
-    return hasDeletedRecords() && search.isFirstRecord(record.offset());
   }
 
   private boolean hasDeletedRecords() {

@@ -23,6 +23,7 @@ public final class PositionResult {
   private long logStartOffset;
   private long endOffset;
   private boolean affectedByDeletion;
+  private long untimedCount;
   private Origin origin = Origin.MEMORY;
   private boolean hasRecord;
   private long recordOffset;
@@ -38,6 +39,7 @@ public final class PositionResult {
   void reset(LogSnapshot log, IsolationLevel isolation) {
     logStartOffset = log.logStartOffset();
     endOffset = log.endOffset(isolation);
+    untimedCount = log.untimedCount();
     outcome = Outcome.EMPTY;
     offset = 0;
     boundaryOffset = 0;
@@ -133,6 +135,13 @@ public final class PositionResult {
   /** Returns whether records deleted from the start of the log could have changed the result. */
   public boolean isAffectedByDeletion() {
     return affectedByDeletion;
+  }
+
+  /**
+   * Returns the {@link LogSnapshot#untimedCount} of the last in-memory lookup, even a failed one.
+   */
+  public long untimedCount() {
+    return untimedCount;
   }
 
   public Origin origin() {

@@ -36,8 +36,8 @@ interface RangeSearch {
   /** Finds the first record at or above an offset, with or without a timestamp. */
   Optional<RecordStamp> firstFrom(long startOffset);
 
-  /** Returns whether the record at an offset is known to be the first visible record. */
-  boolean isFirstRecord(long offset);
+  /** Returns whether a deleted record may have had a timestamp at or after the given one. */
+  boolean mayHaveDeletedAtOrAfter(long timestampMs);
 
   /** Returns whether any record has a timestamp at or after the given non-negative timestamp. */
   boolean hasRecordAtOrAfter(long timestampMs);

@@ -21,6 +21,7 @@ public final class SearchBatch {
   private @Nullable LogSnapshot[] logs = new LogSnapshot[CAPACITY];
   private final long[] logStartOffsets = new long[CAPACITY];
   private final long[] endOffsets = new long[CAPACITY];
+  private final long[] untimedCounts = new long[CAPACITY];
   private final TimelineBatch timelineBatch = new TimelineBatch();
   private final TimelineHit scratch = new TimelineHit();
 
@@ -67,6 +68,7 @@ public final class SearchBatch {
       if (log != null) {
         logStartOffsets[i] = log.logStartOffset();
         endOffsets[i] = log.endOffset(isolation);
+        untimedCounts[i] = log.untimedCount();
         nonNullLogMask |= 1L << i;
       }
     }
@@ -81,18 +83,14 @@ public final class SearchBatch {
   private long atOrAfter(int count, long targetMs, IsolationLevel isolation) {
     for (int i = 0; i < count; i++) {
       LogSnapshot log = logs[i];
+      // MemoryResolver reports that a deleted record may have matched.
       timelineBatch.set(
-          i, log == null ? null : log.timelineForAtOrAfter(targetMs, isolation, scratch));
+          i,
+          log == null || log.mayHaveDeletedAtOrAfter(targetMs)
+              ? null
+              : log.timelineForAtOrAfter(targetMs, isolation, scratch));
     }
-    long resolvedMask = timelineBatch.firstAtOrAfter(count, targetMs);
-    for (int i = 0; i < count; i++) {
-      // If the match may be the first remaining record of the log, a deleted record could have
-      // matched too. Leave that log to MemoryResolver, which reports this in its result.
-      if (logStartOffsets[i] > 0 && !timelineBatch.hasPredecessor(i)) {
-        resolvedMask &= ~(1L << i);
-      }
-    }
-    return resolvedMask;
+    return timelineBatch.firstAtOrAfter(count, targetMs);
   }
 
   private long atOrBefore(int count, long targetMs, IsolationLevel isolation) {
@@ -118,6 +116,11 @@ public final class SearchBatch {
    */
   public long[] endOffsets() {
     return endOffsets;
+  }
+
+  /** Returns each log's {@link LogSnapshot#untimedCount}. */
+  public long[] untimedCounts() {
+    return untimedCounts;
   }
 
   /** Returns the offsets of the matching records, for timestamp positions. */

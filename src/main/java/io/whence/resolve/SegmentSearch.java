@@ -192,13 +192,8 @@ final class SegmentSearch implements RangeSearch {
   }
 
   @Override
-  public boolean isFirstRecord(long offset) {
-    if (log.unreplicatedPrefix() != null) {
-      return false;
-    }
-    return timelines.first(hit) == Result.FOUND
-        ? hit.offset() >= offset
-        : indexSearch(bounds).isFirstRecord(offset);
+  public boolean mayHaveDeletedAtOrAfter(long timestampMs) {
+    return log.mayHaveDeletedAtOrAfter(timestampMs);
   }
 
   @Override

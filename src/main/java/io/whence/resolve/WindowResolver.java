@@ -36,7 +36,7 @@ final class WindowResolver {
     RecordStamp last = search.lastIn(window).orElseThrow();
     OffsetRange range = new OffsetRange(first.get().offset(), last.offset() + 1);
     WindowCounter counts = search.count(range, window);
-    boolean affectedByDeletion = logStartOffset > 0 && search.isFirstRecord(range.startOffset());
+
     return new WindowResolution(
         Outcome.FOUND,
         range,
@@ -45,16 +45,18 @@ final class WindowResolver {
         first.get(),
         last,
         search.bounds(),
-        affectedByDeletion,
+        isAffectedByDeletion(),
         search.origin());
   }
 
   private WindowResolution noMatch() {
     Outcome outcome = noMatchOutcome();
-    boolean affectedByDeletion =
-        logStartOffset > 0 && outcome != Outcome.AFTER_END && outcome != Outcome.NONE_IN_WINDOW;
     return new WindowResolution(
-        outcome, null, 0, 0, null, null, search.bounds(), affectedByDeletion, search.origin());
+        outcome, null, 0, 0, null, null, search.bounds(), isAffectedByDeletion(), search.origin());
+  }
+
+  private boolean isAffectedByDeletion() {
+    return window.fromMs() < window.toMs() && search.mayHaveDeletedAtOrAfter(window.fromMs());
   }
 
   private Outcome noMatchOutcome() {

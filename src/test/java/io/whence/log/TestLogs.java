@@ -105,7 +105,9 @@ public final class TestLogs {
             views.stream().map(SegmentView::index).toList(), Map.of(), List.of());
     LogStartTrim.apply(views, logStartOffset);
     return new Loaded(
-        new LogSnapshot(views, logStartOffset, highWatermark, transactions, List.of())
+        new DeletionTracker()
+            .annotate(
+                new LogSnapshot(views, logStartOffset, highWatermark, transactions, List.of()))
             .withCommittedTimelines(LogMemory.defaults().timelines()));
   }
 

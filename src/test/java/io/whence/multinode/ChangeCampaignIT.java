@@ -45,4 +45,9 @@ class ChangeCampaignIT {
   void lookupsDuringTopicChanges_threeNodes_neverSilentlyReturnWrongResults() throws Exception {
     new ChangeRun(broker, admin, Seeds.random(this)).run(3, RESULTS);
   }
+
+  @Test
+  void windowsAfterDeleteRecords_anyOrderOfTimestamps_warnAboutEveryLostRecord() throws Exception {
+    new DeletionRun(broker, admin, Seeds.random(this)).run();
+  }
 }

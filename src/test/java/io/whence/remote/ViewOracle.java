@@ -135,7 +135,7 @@ public final class ViewOracle {
     if (found.origin() == Origin.BROKER) {
       assertThat(BruteForce.comparable(found)).as("%s %s", position, isolation).isEqualTo(expected);
     } else {
-      // A partial replica cannot report start_cut or the log's first record.
+      // A partial replica cannot report the log's first record.
       assertThat(BruteForce.comparable(found).offset()).isEqualTo(expected.offset());
     }
   }

@@ -363,7 +363,7 @@ class FollowedHeadOracleTest {
                 WindowResolution expected = oracle.resolveWindow(window, isolation);
                 assertThat(BruteForce.comparable(found))
                     .as("%s %s", window, isolation)
-                    .isEqualTo(withoutStartCut(expected));
+                    .isEqualTo(expected);
               },
               () ->
                   assertThat(
@@ -391,19 +391,6 @@ class FollowedHeadOracleTest {
     private boolean hasReplicatedRecordBefore(long timeMs, IsolationLevel isolation) {
       return oracle.visible(isolation).stream()
           .anyMatch(r -> r.offset() >= from && r.isTimed() && r.timestampMs() < timeMs);
-    }
-
-    private static WindowResolution withoutStartCut(WindowResolution expected) {
-      return new WindowResolution(
-          expected.outcome(),
-          expected.range(),
-          expected.recordCount(),
-          expected.outsideCount(),
-          expected.firstRecord(),
-          expected.lastRecord(),
-          expected.bounds(),
-          expected.outcome() != Outcome.FOUND && expected.affectedByDeletion(),
-          expected.origin());
     }
 
     private void checkOffset(long offset, IsolationLevel isolation) {

@@ -3,6 +3,7 @@ package io.whence.resolve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.LogSnapshot;
+import io.whence.log.RangeStatistics;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetRange;
@@ -13,6 +14,7 @@ import io.whence.model.Resolution;
 import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.UnreadRecords;
+import io.whence.model.WindowResolution;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.OracleRecord;
 import java.util.List;
@@ -49,6 +51,13 @@ final class RandomQueries {
   /** Runs all queries and returns their number. */
   long checkAll() {
     collectTargets();
+    if (snapshot.timelines(IsolationLevel.READ_UNCOMMITTED) != null) {
+      // Only a test's segments can extend beyond the high watermark.
+      assertThat(snapshot.untimedCount()).as("untimed records").isEqualTo(oracle.untimedCount());
+    }
+    assertThat(RangeStatistics.retained(snapshot, Cancellation.NONE).recordCount())
+        .as("retained records")
+        .isEqualTo(oracle.visible(IsolationLevel.READ_UNCOMMITTED).size());
     for (IsolationLevel isolation : IsolationLevel.values()) {
       checkPositions(isolation);
       checkWindows(isolation);
@@ -124,6 +133,9 @@ final class RandomQueries {
       Resolution memoryResult = fromMemory.toResolution();
       assertThat(memoryResult.origin()).isEqualTo(Origin.MEMORY);
       Batches.requireConsistent(snapshot, position, isolation);
+      assertThat(memoryResult.affectedByDeletion())
+          .as("%s", position)
+          .isEqualTo(actual.affectedByDeletion());
       if (!BruteForce.comparable(memoryResult).equals(expected)) {
         throw new AssertionError(
             mismatchMessage("memory: " + position + " " + isolation, expected, memoryResult));
@@ -132,7 +144,19 @@ final class RandomQueries {
     if (!BruteForce.comparable(actual).equals(expected)) {
       throw new AssertionError(mismatchMessage(position + " " + isolation, expected, actual));
     }
+    if (position instanceof Position.AtOrAfter p) {
+      requireWarning(
+          new TimeWindow(p.targetTimestampMs(), Long.MAX_VALUE), actual.affectedByDeletion());
+    }
     return actual;
+  }
+
+  /** Requires the flag if a deleted record that the snapshot still stores was in the window. */
+  private void requireWarning(TimeWindow window, boolean isFlagged) {
+    if (snapshot.segmentCount() > 0
+        && oracle.hasDeletedRecordIn(window, snapshot.segment(0).index().baseOffset())) {
+      assertThat(isFlagged).as("a deleted record was in %s", window).isTrue();
+    }
   }
 
   private void checkWindows(IsolationLevel isolation) {
@@ -167,13 +191,15 @@ final class RandomQueries {
         .as("%s %s", buckets, isolation)
         .isEqualTo(oracle.histogram(buckets, 0, isolation));
     assertThat(histogram.unindexedBuckets()).isZero();
+    requireWarning(
+        new TimeWindow(buckets.fromMs(), buckets.toMs()), histogram.affectedByDeletion());
   }
 
   private void check(TimeWindow window, IsolationLevel isolation) {
     queryCount++;
-    Object actual =
-        BruteForce.comparable(
-            resolver.resolveWindow(snapshot, window, isolation, Cancellation.NONE));
+    WindowResolution found = resolver.resolveWindow(snapshot, window, isolation, Cancellation.NONE);
+    requireWarning(window, found.affectedByDeletion());
+    Object actual = BruteForce.comparable(found);
     Batches.requireConsistent(snapshot, window, isolation);
     Object expected = oracle.resolveWindow(window, isolation);
     if (!actual.equals(expected)) {

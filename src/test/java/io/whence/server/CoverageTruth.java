@@ -73,6 +73,9 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
             expected.offset(),
             record(atOffset),
             Protos.bounds(expected.bounds()));
+    if (position instanceof Position.AtOrAfter) {
+      assertWarning(new TimeWindow(targetMs, Long.MAX_VALUE), actual.getStartCut());
+    }
   }
 
   public void assertWindow(TimeWindow window, WindowAnswer actual) {
@@ -94,6 +97,7 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
     if (expected.range() != null) {
       assertThat(actual.getRange()).isEqualTo(Protos.range(expected.range()));
     }
+    assertWarning(window, actual.getStartCut());
     long outside = actual.getOutsideCount();
     assertThat(actual.getRecordCount() - outside)
         .as("records in %s %s: %s", window, isolation, actual)
@@ -101,6 +105,12 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
     assertThat(outside)
         .as("records outside %s %s: %s", window, isolation, actual)
         .isBetween(count(certain, window, actual, false), count(possible, window, actual, false));
+  }
+
+  private void assertWarning(TimeWindow window, boolean warns) {
+    if (certain.hasDeletedRecordIn(window, 0)) {
+      assertThat(warns).as("warns about the deleted records in %s", window).isTrue();
+    }
   }
 
   private long count(BruteForce log, TimeWindow window, WindowAnswer result, boolean inside) {
@@ -130,6 +140,7 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
     long[] lowerBound = certain.histogram(buckets, 0, isolation);
     long[] upperBound = possible.histogram(buckets, 0, isolation);
     assertThat(actual.getCountsList()).hasSize(upperBound.length);
+    assertWarning(new TimeWindow(buckets.fromMs(), buckets.toMs()), actual.getStartCut());
     for (int i = 0; i < upperBound.length; i++) {
       assertThat(actual.getCounts(i))
           .as("bucket %d of %s %s", i, buckets, isolation)
@@ -184,6 +195,11 @@ public record CoverageTruth(BruteForce certain, BruteForce possible, IsolationLe
             expected.outcome() == io.whence.model.Outcome.FOUND
                 ? expected.offset()
                 : expected.bounds().endOffset());
+    if (target instanceof Position.AtOrAfter time) {
+      assertWarning(
+          new TimeWindow(time.targetTimestampMs(), Long.MAX_VALUE),
+          actual.getWarningsList().toString().contains("older records were deleted"));
+    }
     if (actual.hasRecordsSkipped()) {
       long from = Math.min(actual.getOffsetBefore(), actual.getPlannedOffset());
       long to = Math.max(actual.getOffsetBefore(), actual.getPlannedOffset());

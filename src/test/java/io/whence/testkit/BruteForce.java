@@ -27,7 +27,11 @@ import java.util.stream.Stream;
  * The reference implementation (test oracle) for lookups. It resolves each query by scanning every
  * record, following the definitions literally, and shares no code with the resolvers. Its results
  * have the origin {@link Origin#LOG_SCAN} and use 0 for unset offsets; {@link
- * #comparable(Resolution)} converts other results to that form. Immutable.
+ * #comparable(Resolution)} converts other results to that form.
+ *
+ * <p>Whether deleted records "could have" been at or after a time depends on what a server has
+ * seen, so that flag has no single right value. Both forms clear it, and {@link
+ * #hasDeletedRecordIn} determines where it is required. Immutable.
  */
 public final class BruteForce {
   private final List<OracleRecord> records;
@@ -63,7 +67,8 @@ public final class BruteForce {
         result.record(),
         result.boundaryOffset(),
         result.bounds(),
-        result.affectedByDeletion(),
+        result.affectedByDeletion()
+            && isFlagDefined(result.outcome(), result.boundaryOffset(), result.bounds()),
         Origin.LOG_SCAN);
   }
 
@@ -77,7 +82,7 @@ public final class BruteForce {
         result.firstRecord(),
         result.lastRecord(),
         result.bounds(),
-        result.affectedByDeletion(),
+        result.affectedByDeletion() && result.bounds().logStartOffset() == 0,
         Origin.LOG_SCAN);
   }
 
@@ -90,6 +95,28 @@ public final class BruteForce {
         result.bounds(),
         result.belowLogStart(),
         Origin.LOG_SCAN);
+  }
+
+  /** The flag has one right value without deletions, for all_after, and before the start. */
+  private static boolean isFlagDefined(Outcome outcome, long boundary, LogBounds bounds) {
+    return bounds.logStartOffset() == 0 || boundary > 0 || outcome == Outcome.BEFORE_START;
+  }
+
+  /** Returns whether a deleted, committed record at or above an offset was in a time window. */
+  public boolean hasDeletedRecordIn(TimeWindow window, long fromOffset) {
+    return records.stream()
+        .anyMatch(
+            r ->
+                r.offset() >= fromOffset
+                    && r.offset() < logStart
+                    && r.kind() == Kind.DATA
+                    && r.isTimed()
+                    && window.contains(r.timestampMs()));
+  }
+
+  /** Counts the records without a timestamp at read_uncommitted. */
+  public long untimedCount() {
+    return all(IsolationLevel.READ_UNCOMMITTED).filter(r -> !r.isTimed()).count();
   }
 
   /** Returns all records in offset order, including invisible ones. */
@@ -153,7 +180,7 @@ public final class BruteForce {
 
   private Resolution resolveWithoutTimestamps(Position position, IsolationLevel isolation) {
     long boundary = position instanceof Position.AllAfter ? logStart : 0;
-    boolean startCut = !(position instanceof Position.MaxTimestamp);
+    boolean startCut = position instanceof Position.AllAfter;
     return notFound(emptyOrNoTimestamp(isolation), boundary, isolation, startCut);
   }
 
@@ -162,7 +189,7 @@ public final class BruteForce {
         timed(isolation).filter(r -> r.timestampMs() >= target).findFirst();
     return match.isEmpty()
         ? notFound(Outcome.AFTER_END, 0, isolation, false)
-        : found(match.get().offset(), match, 0, isolation, isFirstVisible(match.get(), isolation));
+        : found(match.get().offset(), match, 0, isolation, false);
   }
 
   private Resolution atOrBefore(long target, IsolationLevel isolation) {
@@ -211,7 +238,7 @@ public final class BruteForce {
         first.stamp(),
         last.stamp(),
         bounds(isolation),
-        logStart > 0 && isFirstVisible(first, isolation),
+        false,
         Origin.LOG_SCAN);
   }
 
@@ -226,17 +253,9 @@ public final class BruteForce {
     } else {
       outcome = Outcome.NONE_IN_WINDOW;
     }
-    boolean startCut = outcome != Outcome.AFTER_END && outcome != Outcome.NONE_IN_WINDOW;
+
     return new WindowResolution(
-        outcome,
-        null,
-        0,
-        0,
-        null,
-        null,
-        bounds(isolation),
-        logStart > 0 && startCut,
-        Origin.LOG_SCAN);
+        outcome, null, 0, 0, null, null, bounds(isolation), false, Origin.LOG_SCAN);
   }
 
   /** Returns the record at an offset, or the next visible one. */
@@ -300,10 +319,6 @@ public final class BruteForce {
 
   private static Optional<OracleRecord> last(Stream<OracleRecord> matches) {
     return matches.max(Comparator.comparingLong(OracleRecord::offset));
-  }
-
-  private boolean isFirstVisible(OracleRecord record, IsolationLevel isolation) {
-    return first(isolation, r -> true).filter(record::equals).isPresent();
   }
 
   private Outcome emptyOrNoTimestamp(IsolationLevel isolation) {

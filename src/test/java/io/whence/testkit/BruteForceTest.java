@@ -83,9 +83,9 @@ class BruteForceTest {
     Resolution result = log.resolve(new AtOrAfter(102), READ_UNCOMMITTED);
 
     assertThat(result.offset()).isEqualTo(5);
-    assertThat(result.affectedByDeletion()).isTrue();
-    assertThat(log.resolve(new AtOrAfter(106), READ_UNCOMMITTED).affectedByDeletion()).isFalse();
-    assertThat(log.resolve(new AtOrAfter(110), READ_UNCOMMITTED).affectedByDeletion()).isFalse();
+    assertThat(log.hasDeletedRecordIn(new TimeWindow(104, 200), 0)).isTrue();
+    assertThat(log.hasDeletedRecordIn(new TimeWindow(105, 200), 0)).isFalse();
+    assertThat(log.hasDeletedRecordIn(new TimeWindow(0, 102), 2)).isFalse();
   }
 
   @Test
@@ -201,7 +201,7 @@ class BruteForceTest {
       Resolution result = log.resolve(position, READ_UNCOMMITTED);
       assertThat(result.outcome()).isEqualTo(Outcome.EMPTY);
       assertThat(result.boundaryOffset()).isEqualTo(position instanceof AllAfter ? 7 : 0);
-      assertThat(result.affectedByDeletion()).isEqualTo(!(position instanceof MaxTimestamp));
+      assertThat(result.affectedByDeletion()).isEqualTo(position instanceof AllAfter);
     }
   }
 
@@ -232,22 +232,21 @@ class BruteForceTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0, 5, BEFORE_START, true",
-    "21, 30, AFTER_END, false",
-    "11, 20, NONE_IN_WINDOW, false",
-    "10, 10, BEFORE_START, true",
-    "15, 15, NONE_IN_WINDOW, false",
-    "21, 21, AFTER_END, false",
-    "0, 11, FOUND, true",
-    "15, 21, FOUND, false",
+    "0, 5, BEFORE_START",
+    "21, 30, AFTER_END",
+    "11, 20, NONE_IN_WINDOW",
+    "10, 10, BEFORE_START",
+    "15, 15, NONE_IN_WINDOW",
+    "21, 21, AFTER_END",
+    "0, 11, FOUND",
+    "15, 21, FOUND",
   })
   void timeWindowLookup_reportsWhetherWindowIsBeforeBetweenOrAfterTheRecords(
-      long from, long to, Outcome outcome, boolean startCut) {
+      long from, long to, Outcome outcome) {
     WindowResolution result =
         log("3:10 4:20", 3, 5, 5).resolveWindow(new TimeWindow(from, to), READ_UNCOMMITTED);
 
     assertThat(result.outcome()).isEqualTo(outcome);
-    assertThat(result.affectedByDeletion()).isEqualTo(startCut);
   }
 
   @ParameterizedTest

@@ -1,19 +1,24 @@
 package io.whence.cli.export;
 
+import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.ScanSize;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.UntimedRecords;
+import io.whence.model.LogStartSample;
 import io.whence.v1.BoundedResult;
 import io.whence.v1.ExportRange;
 import io.whence.v1.LogBounds;
 import io.whence.v1.OffsetRange;
 import io.whence.v1.WindowAnswer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -47,11 +52,14 @@ final class ExportPlan {
   /** Partitions that must be read in full, because the server could not resolve the window. */
   final PartitionSet fullScanPartitions = new PartitionSet();
 
-  /** The log start offset of each partition. The keys come from {@link #partitionKey}. */
-  private final Map<ExportRange, Long> logStarts = new LinkedHashMap<>();
+  /** The readable offsets of each partition. The keys come from {@link #partitionKey}. */
+  private final Map<ExportRange, LogBounds> logBounds = new LinkedHashMap<>();
 
   /** Partitions in which retention may have deleted records of the window. */
   private final Set<ExportRange> partitionsWithDeletedRecords = new HashSet<>();
+
+  /** The indexed records that no window matches. */
+  private final UntimedRecords untimed = new UntimedRecords();
 
   /** Collects the errors of the topics and partitions that could not be resolved. */
   final Tally tally = new Tally();
@@ -121,13 +129,57 @@ final class ExportPlan {
    */
   PartitionSet partitionsAffectedByRetention(long fromOffset) {
     PartitionSet affected = new PartitionSet();
-    logStarts.forEach(
-        (partition, logStart) -> {
-          if (partitionsWithDeletedRecords.contains(partition) && fromOffset < logStart) {
+    logBounds.forEach(
+        (partition, log) -> {
+          if (partitionsWithDeletedRecords.contains(partition)
+              && fromOffset < log.getLogStartOffset()) {
             affected.add(partition.getTopic(), partition.getPartition());
           }
         });
     return affected;
+  }
+
+  /** Warns about the records that the index left out of the window because they have no time. */
+  void warnAboutUntimedRecords(OutputOptions output) {
+    untimed.warn(!eventTimeFields.isEmpty(), output);
+  }
+
+  /** Returns whether {@link #warnAboutUntimedRecords} covers the records that the export skips. */
+  boolean hasUntimedRecords() {
+    return !untimed.isEmpty();
+  }
+
+  /** Reads all records of a range with their event times, without applying any filter. */
+  interface EventTimeReader {
+    void read(List<ExportRange> ranges, RecordSink sink) throws IOException, InterruptedException;
+  }
+
+  /**
+   * Decides by event time whether deleted records could have matched. Without an index, the server
+   * can only report whether any were deleted, so this method samples the oldest remaining records.
+   */
+  void sampleEventTimes(EventTimeReader reader) throws IOException, InterruptedException {
+    Map<ExportRange, LogStartSample> samples = new HashMap<>();
+    List<ExportRange> oldest = new ArrayList<>();
+    for (ExportRange partition : partitionsWithDeletedRecords) {
+      LogBounds log = Objects.requireNonNull(logBounds.get(partition));
+      long start = log.getLogStartOffset();
+      addRange(
+          oldest, partition, start, Math.min(log.getEndOffset(), start + LogStartSample.OFFSETS));
+    }
+    reader.read(
+        oldest,
+        (range, record) ->
+            samples
+                .computeIfAbsent(partitionKey(range), key -> new LogStartSample())
+                .add(record.hasEventTimeMs() ? record.getEventTimeMs() : -1));
+    samples.forEach(
+        (partition, sample) -> {
+          LogBounds log = Objects.requireNonNull(logBounds.get(partition));
+          if (fromMs > sample.maxDeletedMs(log.getEndOffset() - log.getLogStartOffset())) {
+            partitionsWithDeletedRecords.remove(partition);
+          }
+        });
   }
 
   /**
@@ -173,12 +225,11 @@ final class ExportPlan {
    *     offset for a read-committed export
    */
   void add(ExportRange partition, WindowAnswer result, long readableEnd) {
-    // start_cut means that retention may have deleted records at the start of the window.
-    if (result.getStartCut()) {
-      partitionsWithDeletedRecords.add(partition);
-    }
+    addWarnings(partition, result);
     LogBounds bounds = result.getBounds();
-    logStarts.put(partition, bounds.getLogStartOffset());
+    logBounds.put(
+        partition,
+        bounds.toBuilder().setEndOffset(Math.min(bounds.getEndOffset(), readableEnd)).build());
     BoundedResult bounded = result.getBounded();
     bytesPerOffset.put(
         partition,
@@ -212,6 +263,15 @@ final class ExportPlan {
         partition,
         readableEnd,
         allowBounded ? end : Math.max(end, unsearched.getEndOffset()));
+  }
+
+  private void addWarnings(ExportRange partition, WindowAnswer result) {
+    if (!unindexedEventTime) {
+      untimed.add(partition.getTopic(), partition.getPartition(), result.getUntimedCount());
+    }
+    if (result.getStartCut()) {
+      partitionsWithDeletedRecords.add(partition);
+    }
   }
 
   private static void addRange(

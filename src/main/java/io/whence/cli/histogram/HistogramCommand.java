@@ -21,6 +21,7 @@ import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.UntimedRecords;
 import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.PartitionHistogram;
@@ -218,14 +219,14 @@ public final class HistogramCommand implements Callable<Integer> {
     Tally tally = new Tally();
     PartitionSet partitionsWithDeletedRecords = new PartitionSet();
     PartitionSet unindexedPartitions = new PartitionSet();
+    UntimedRecords untimed = new UntimedRecords();
     for (PartitionHistogram partition : response.getPartitionsList()) {
+      untimed.add(response.getTopic(), partition.getPartition(), partition.getUntimedCount());
       if (partition.hasError()) {
         tally.addFailure(response.getTopic(), partition.getPartition(), partition.getError());
       } else if (partition.getUnindexedBuckets() > 0) {
         unindexedPartitions.add(response.getTopic(), partition.getPartition());
-      } else if (partition.getBounds().getLogStartOffset() > 0
-          && partition.getCountsCount() > 0
-          && partition.getCounts(0) == 0) {
+      } else if (mayLackDeletedRecords(partition)) {
         partitionsWithDeletedRecords.add(response.getTopic(), partition.getPartition());
       }
     }
@@ -243,6 +244,18 @@ public final class HistogramCommand implements Callable<Integer> {
               + " In a cluster, check 'whence nodes' for missing replicas."
               + " 'whence window' can count without an index.");
     }
+    if (!output.json()) {
+      untimed.warn(!response.getEventTime().isEmpty(), output);
+    }
     tally.printFailures(output);
+  }
+
+  private static boolean mayLackDeletedRecords(PartitionHistogram partition) {
+    // An older server does not set the flag, so an empty first bucket is the only hint.
+    return partition.hasStartCut()
+        ? partition.getStartCut()
+        : partition.getBounds().getLogStartOffset() > 0
+            && partition.getCountsCount() > 0
+            && partition.getCounts(0) == 0;
   }
 }

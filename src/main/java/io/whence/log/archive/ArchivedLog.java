@@ -1,6 +1,7 @@
 package io.whence.log.archive;
 
 import io.whence.log.AbortedTransactions;
+import io.whence.log.DeletionTracker;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogStartTrim;
 import io.whence.log.SegmentView;
@@ -259,8 +260,8 @@ public final class ArchivedLog {
     allDamages.addAll(truncations);
     missingStart.ifPresent(missingRange -> allDamages.add(0, missingRange));
     LogStartTrim.apply(segments, logStartOffset);
-    return new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, allDamages)
-        .withCommittedTimelines(options.memory().timelines());
+    var log = new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, allDamages);
+    return new DeletionTracker().annotate(log).withCommittedTimelines(options.memory().timelines());
   }
 
   /** Returns the highest end offset among the segments and unreadable ranges found so far. */

@@ -111,14 +111,15 @@ final class FollowedSegments extends LogSegments {
     List<Damage> currentDamages =
         cachedDamages.orElseGet(() -> corruptRanges.stream().map(CorruptRange::damage).toList());
     cachedDamages = Optional.of(currentDamages);
-    return new LogSnapshot(
-        sealedTable(),
-        active().view(),
-        new LogExtent(
-            prefix == null ? logStartOffset : prefix.startOffset(), endOffset, prefix, epochs),
-        transactions,
-        currentDamages,
-        committedTimelines);
+    return deletions.annotate(
+        new LogSnapshot(
+            sealedTable(),
+            active().view(),
+            new LogExtent(
+                prefix == null ? logStartOffset : prefix.startOffset(), endOffset, prefix, epochs),
+            transactions,
+            currentDamages,
+            committedTimelines));
   }
 
   void append(ByteBuffer bytes, List<BatchStats> stats) throws IOException {

@@ -65,13 +65,14 @@ final class LeaderSegments extends LogSegments {
   }
 
   LogSnapshot snapshot() {
-    return new LogSnapshot(
-        sealedTable(),
-        durableView,
-        LogExtent.of(logStartOffset, highWatermark()),
-        AbortedTransactions.NONE,
-        damages,
-        null);
+    return deletions.annotate(
+        new LogSnapshot(
+            sealedTable(),
+            durableView,
+            LogExtent.of(logStartOffset, highWatermark()),
+            AbortedTransactions.NONE,
+            damages,
+            null));
   }
 
   /** Records that the data in the given view of the active segment has been fsynced. */

@@ -1,5 +1,6 @@
 package io.whence.log.segment;
 
+import io.whence.log.DeletionTracker;
 import io.whence.log.SegmentTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ public abstract class LogSegments {
   protected final List<LogSegment> segments;
 
   protected long logStartOffset;
+
+  protected final DeletionTracker deletions = new DeletionTracker();
 
   /**
    * A cached search table of the sealed segments, which log snapshots share. Reset to null whenever
@@ -70,6 +73,7 @@ public abstract class LogSegments {
     segments.subList(from, from + group.size()).clear();
     replacement.closeForAppends();
     segments.add(from, replacement);
+    deletions.onCompacted();
     invalidateSealedTable();
   }
 
@@ -82,6 +86,7 @@ public abstract class LogSegments {
     List<LogSegment> below = segments.subList(0, countBelow(newLogStartOffset));
     List<LogSegment> removed = List.copyOf(below);
     below.clear();
+    removed.forEach(segment -> deletions.onRemoved(segment.view().index()));
     invalidateSealedTable();
     return removed;
   }

@@ -76,6 +76,9 @@ final class BrokerFallback {
     TimestampAnswer.Builder answer =
         new TimestampProtos(serverTimeMs, log.stalenessMs())
             .answer(partition, lookup.target(), result.value()).toBuilder();
+    if (TimestampProtos.dependsOnTimestamps(lookup.target())) {
+      answer.setUntimedCount(log.view().untimedCount());
+    }
     ScanProtos.bounded(result).ifPresent(answer::setBounded);
     Protos.setAge(log.compactionCheckAgeMs(), answer::setCompactionCheckAgeMs);
     return answer.build();

@@ -15,6 +15,7 @@ import io.whence.model.TopicPartition;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.CombinedView;
 import io.whence.resolve.Histogram;
+import io.whence.resolve.LogView;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
@@ -121,23 +122,32 @@ public final class HistogramHandler {
       return result(
           partitionNumber,
           log.view().histogram(buckets),
+          log.view(),
           log.stalenessMs(),
           log.compactionCheckAgeMs());
     }
+    LogView staleView = new CombinedView(staleSnapshot, null, isolation, scope.cancellation());
     return result(
         partitionNumber,
-        new CombinedView(staleSnapshot, null, isolation, scope.cancellation()).histogram(buckets),
+        staleView.histogram(buckets),
+        staleView,
         stalenessMs,
         topic.compactionCheckAgeMs(partitionNumber));
   }
 
   private static PartitionHistogram result(
-      int partition, Histogram histogram, long stalenessMs, long compactionCheckAgeMs) {
+      int partition,
+      Histogram histogram,
+      LogView log,
+      long stalenessMs,
+      long compactionCheckAgeMs) {
     PartitionHistogram.Builder result =
         PartitionHistogram.newBuilder()
             .setPartition(partition)
             .setUnindexedBuckets(histogram.unindexedBuckets())
             .setBounds(Protos.bounds(histogram.bounds()))
+            .setStartCut(histogram.affectedByDeletion())
+            .setUntimedCount(log.untimedCount())
             .setOrigin(Protos.origin(histogram.origin()))
             .setStalenessMs(stalenessMs);
     Protos.setAge(compactionCheckAgeMs, result::setCompactionCheckAgeMs);

@@ -179,13 +179,18 @@ public final class TimestampEncoder {
         writeVarintField(
             buffer, position, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
     long compactionCheckAgeMs = rows.compactionCheckAgeMs[row];
-    return compactionCheckAgeMs == PartitionLogs.NO_AGE
-        ? position
-        : writeVarintField(
-            buffer,
-            position,
-            TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER,
-            compactionCheckAgeMs);
+    if (compactionCheckAgeMs != PartitionLogs.NO_AGE) {
+      position =
+          writeVarintField(
+              buffer,
+              position,
+              TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER,
+              compactionCheckAgeMs);
+    }
+    return rows.untimedCount[row] != 0 && TimestampProtos.dependsOnTimestamps(target)
+        ? writeVarintField(
+            buffer, position, TimestampAnswer.UNTIMED_COUNT_FIELD_NUMBER, rows.untimedCount[row])
+        : position;
   }
 
   /** Writes the rows {@code [first, end)} in columnar form, with one packed array per field. */
@@ -219,6 +224,10 @@ public final class TimestampEncoder {
       new PackedFields(out, first, end)
           .writeSint64(
               TimestampColumns.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, rows.compactionCheckAgeMs);
+    }
+    if (TimestampProtos.dependsOnTimestamps(target) && rows.hasUntimedRecords(first, end)) {
+      new PackedFields(out, first, end)
+          .writeSint64(TimestampColumns.UNTIMED_COUNT_FIELD_NUMBER, rows.untimedCount);
     }
     out.endLengthDelimited(bodyStart);
   }

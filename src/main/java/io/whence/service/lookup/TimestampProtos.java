@@ -46,6 +46,11 @@ public record TimestampProtos(long serverTimeMs, long stalenessMs) {
     return answer.build();
   }
 
+  /** Returns whether records without a timestamp could have changed a target's result. */
+  static boolean dependsOnTimestamps(Target target) {
+    return target.timed() || target.position() instanceof Position.MaxTimestamp;
+  }
+
   public static TimestampAnswer failed(int partition, PartitionError error) {
     return TimestampAnswer.newBuilder()
         .setPartition(partition)

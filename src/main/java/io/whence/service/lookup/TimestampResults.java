@@ -61,6 +61,9 @@ final class TimestampResults {
   /** The time since the replica of a compacted partition was last compared with its leader. */
   long[] compactionCheckAgeMs = {};
 
+  /** The partition's records without a timestamp. */
+  long[] untimedCount = {};
+
   private byte[] rowKind = {};
   private final Map<Integer, TimestampAnswer> messages = new HashMap<>();
 
@@ -82,6 +85,7 @@ final class TimestampResults {
       origin = new byte[rows];
       stalenessMs = new long[rows];
       compactionCheckAgeMs = new long[rows];
+      untimedCount = new long[rows];
       rowKind = new byte[rows];
     }
   }
@@ -108,6 +112,7 @@ final class TimestampResults {
     boundaryOffset[row] = answer.boundaryOffset();
     origin[row] = (byte) Protos.origin(answer.origin()).getNumber();
     stalenessMs[row] = replicaStalenessMs;
+    untimedCount[row] = answer.untimedCount();
     compactionCheckAgeMs[row] = UNSET;
   }
 
@@ -121,6 +126,7 @@ final class TimestampResults {
     Arrays.fill(outcome, first, end, (byte) io.whence.v1.Outcome.OUTCOME_FOUND_VALUE);
     System.arraycopy(batch.logStartOffsets(), 0, logStartOffset, first, count);
     System.arraycopy(batch.endOffsets(), 0, endOffset, first, count);
+    System.arraycopy(batch.untimedCounts(), 0, untimedCount, first, count);
     Arrays.fill(affectedByDeletedRecords, first, end, (byte) 0);
     Arrays.fill(origin, first, end, (byte) Origin.ORIGIN_MEMORY_VALUE);
     if (position instanceof Position.Latest) {
@@ -170,6 +176,7 @@ final class TimestampResults {
     affectedByDeletedRecords[row] = toByte(answer.getStartCut());
     boundaryOffset[row] = answer.hasBoundaryOffset() ? answer.getBoundaryOffset() : UNSET;
     origin[row] = (byte) answer.getOriginValue();
+    untimedCount[row] = answer.getUntimedCount();
     stalenessMs[row] = answer.hasStalenessMs() ? answer.getStalenessMs() : UNSET;
     compactionCheckAgeMs[row] =
         answer.hasCompactionCheckAgeMs() ? answer.getCompactionCheckAgeMs() : UNSET;
@@ -192,6 +199,8 @@ final class TimestampResults {
     boundaryOffset[row] =
         peerColumns.getBoundaryOffsetCount() == 0 ? UNSET : peerColumns.getBoundaryOffset(index);
     origin[row] = Origin.ORIGIN_PEER_VALUE;
+    untimedCount[row] =
+        peerColumns.getUntimedCountCount() == 0 ? 0 : peerColumns.getUntimedCount(index);
     compactionCheckAgeMs[row] =
         peerColumns.getCompactionCheckAgeMsCount() == 0
             ? UNSET
@@ -211,6 +220,14 @@ final class TimestampResults {
       anyRowHasAge |= compactionCheckAgeMs[row] != UNSET;
     }
     return anyRowHasAge;
+  }
+
+  boolean hasUntimedRecords(int first, int end) {
+    long any = 0;
+    for (int row = first; row < end; row++) {
+      any |= untimedCount[row];
+    }
+    return any != 0;
   }
 
   private static byte toByte(boolean value) {

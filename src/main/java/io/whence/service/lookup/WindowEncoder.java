@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WindowEncoder {
   /**
-   * The maximum encoded size of a {@link WindowAnswer}, which has 19 numeric fields and four nested
+   * The maximum encoded size of a {@link WindowAnswer}, which has 20 numeric fields and four nested
    * messages.
    */
   private static final int MAX_ANSWER_BYTES = 24 * MessageBytes.MAX_VARINT_FIELD_BYTES;
@@ -75,6 +75,7 @@ final class WindowEncoder {
   void writeAnswer(
       int partition,
       Bounded<WindowResolution> result,
+      long untimedCount,
       long stalenessMs,
       long compactionCheckAgeMs) {
     int bodyStart = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
@@ -83,6 +84,8 @@ final class WindowEncoder {
     ScanProtos.bounded(result)
         .ifPresent(bounded -> out.writeMessage(WindowAnswer.BOUNDED_FIELD_NUMBER, bounded));
     writeAgeIfPresent(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionCheckAgeMs);
+    out.ensureCapacity(MessageBytes.MAX_VARINT_FIELD_BYTES);
+    out.writeVarintFieldUnlessZero(WindowAnswer.UNTIMED_COUNT_FIELD_NUMBER, untimedCount);
     out.endMessage(bodyStart);
   }
 

@@ -15,6 +15,7 @@ import io.whence.model.WhenceException;
 import io.whence.model.WindowResolution;
 import io.whence.remote.Bounded;
 import io.whence.resolve.LogResolver;
+import io.whence.resolve.LogView;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.WindowBatch;
 import io.whence.service.call.CallScope;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * wrapped in {@link Bounded}, because it may be inexact if a scan of the broker's log stops early.
  * Not thread-safe.
  */
-final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResolution>> {
+final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result> {
   private final PartitionResolver resolver;
   private final CallScope scope;
   private final PartitionLookups lookups;
@@ -50,6 +51,13 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
 
   /** Identifies the lookup of one time window in one partition. */
   record Key(TopicPartition partition, TimeWindow window) {}
+
+  /** A window and the number of the partition's records that match no window. */
+  record Result(Bounded<WindowResolution> window, long untimedCount) {
+    static Result exact(WindowResolution window, LogSnapshot log) {
+      return new Result(new Bounded<>(window, null), log.untimedCount());
+    }
+  }
 
   /**
    * A validated query.
@@ -120,8 +128,9 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   }
 
   @Override
-  public Bounded<WindowResolution> search(Key key, PartitionAccess partition) {
-    return partition.view().resolveWindow(resolver, key.window());
+  public Result search(Key key, PartitionAccess partition) {
+    LogView log = partition.view();
+    return new Result(log.resolveWindow(resolver, key.window()), log.untimedCount());
   }
 
   @Override
@@ -130,18 +139,16 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
   }
 
   @Override
-  public @Nullable Bounded<WindowResolution> searchInMemory(Key key, LogSnapshot log) {
+  public @Nullable Result searchInMemory(Key key, LogSnapshot log) {
     return LogResolver.isInMemory(log, key.window(), isolation)
-        ? new Bounded<>(
-            resolver.resolveWindow(log, key.window(), isolation, scope.cancellation()), null)
+        ? Result.exact(
+            resolver.resolveWindow(log, key.window(), isolation, scope.cancellation()), log)
         : null;
   }
 
   @Override
   public void searchBatchInMemory(
-      List<Key> batchKeys,
-      @Nullable LogSnapshot[] logs,
-      List<@Nullable Bounded<WindowResolution>> results) {
+      List<Key> batchKeys, @Nullable LogSnapshot[] logs, List<@Nullable Result> results) {
     for (int start = 0, end = 0; start < batchKeys.size(); start = end) {
       TimeWindow window = batchKeys.get(start).window();
       for (; end < batchKeys.size() && batchKeys.get(end).window().equals(window); end++) {
@@ -150,13 +157,13 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
       @Nullable WindowResolution[] resolved = batch.resolve(end - start, window, isolation);
       for (int i = 0; i < resolved.length; i++) {
         WindowResolution result = resolved[i];
-        results.set(start + i, result == null ? null : new Bounded<>(result, null));
+        LogSnapshot log = logs[start + i];
+        results.set(start + i, result == null || log == null ? null : Result.exact(result, log));
       }
     }
   }
 
-  private EncodedMessage response(
-      LookupResults<Key, Bounded<WindowResolution>> results, int resultCount) {
+  private EncodedMessage response(LookupResults<Key, Result> results, int resultCount) {
     WindowEncoder encoder =
         new WindowEncoder(lookups.reads().source().name(), scope.serverTimeMs(), resultCount);
     int keyIndex = 0;
@@ -181,18 +188,18 @@ final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResol
     return encoder.response();
   }
 
-  private void write(
-      WindowEncoder encoder, LookupResults<Key, Bounded<WindowResolution>> results, int index) {
+  private void write(WindowEncoder encoder, LookupResults<Key, Result> results, int index) {
     TopicPartition partition = keys.get(index).partition();
     PositionKind noPositionKind = PositionKind.POSITION_KIND_UNSPECIFIED;
     try {
-      Bounded<WindowResolution> result = results.at(index);
+      Result result = results.at(index);
       encoder.writeAnswer(
           partition.partition(),
-          result,
+          result.window(),
+          result.untimedCount(),
           results.stalenessMs(index),
           results.compactionCheckAgeMs(index));
-      WindowResolution window = result.value();
+      WindowResolution window = result.window().value();
       tally.count(noPositionKind, Protos.outcome(window.outcome()), Protos.origin(window.origin()));
     } catch (RuntimeException e) {
       encoder.writePartitionError(

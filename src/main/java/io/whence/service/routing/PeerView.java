@@ -45,6 +45,11 @@ record PeerView(PeerLog log, IsolationLevel isolation, LongConsumer requestIndex
   }
 
   @Override
+  public long untimedCount() {
+    return log.snapshot().getUntimedCount();
+  }
+
+  @Override
   public LogBounds bounds() {
     var bounds =
         isolation == IsolationLevel.READ_COMMITTED

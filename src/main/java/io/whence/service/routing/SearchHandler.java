@@ -181,6 +181,7 @@ public final class SearchHandler {
           PartitionResults.newBuilder()
               .setUncommitted(Protos.bounds(log.bounds(IsolationLevel.READ_UNCOMMITTED)))
               .setCommitted(Protos.bounds(log.bounds(IsolationLevel.READ_COMMITTED)))
+              .setUntimedCount(log.untimedCount())
               .setStalenessMs(stalenessMs);
       Protos.setAge(
           topic.compactionCheckAgeMs(topicPartition.partition()), results::setCompactionCheckAgeMs);

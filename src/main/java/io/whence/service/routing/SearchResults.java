@@ -83,7 +83,9 @@ final class SearchResults {
 
   static SearchResult of(Histogram modelResult) {
     SearchResult.Builder result =
-        SearchResult.newBuilder().setUnindexedBuckets(modelResult.unindexedBuckets());
+        SearchResult.newBuilder()
+            .setUnindexedBuckets(modelResult.unindexedBuckets())
+            .setStartCut(modelResult.affectedByDeletion());
     Arrays.stream(modelResult.counts()).forEach(result::addCounts);
     Optional.ofNullable(modelResult.unindexedRange())
         .map(Protos::range)
@@ -143,7 +145,13 @@ final class SearchResults {
   static Histogram histogram(SearchResult result, LogBounds bounds) {
     long[] counts = new long[result.getCountsCount()];
     Arrays.setAll(counts, result::getCounts);
-    return new Histogram(counts, result.getUnindexedBuckets(), range(result), bounds, Origin.PEER);
+    return new Histogram(
+        counts,
+        result.getUnindexedBuckets(),
+        range(result),
+        bounds,
+        result.getStartCut(),
+        Origin.PEER);
   }
 
   static @Nullable RecordStamp firstRecord(SearchResult result) {

@@ -284,6 +284,7 @@ final class TimestampWatch implements WatchRouter.Owner {
     }
     TimestampAnswer.Builder answer =
         converter.answer(target.partition().partition(), target.lookup(), resolution).toBuilder();
+    answer.setUntimedCount(log.untimedCount());
     PartitionLogs logs = watchPlan.source().logs(target.partition().topic()).asOfNow();
     Protos.setAge(
         logs.compactionCheckAgeMs(target.partition().partition()), answer::setCompactionCheckAgeMs);

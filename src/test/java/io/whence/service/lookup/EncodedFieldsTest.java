@@ -136,7 +136,10 @@ class EncodedFieldsTest {
         new Bounded.ScanRemainder(new OffsetRange(1, 5), true, 6, 7, true, ByteBuffer.allocate(8));
     var found = new Bounded<>((WindowResolution) modelSample(WindowResolution.class), remainder);
     WindowAnswer answer =
-        WindowProtos.answer(1, found, 2).toBuilder().setCompactionCheckAgeMs(3).build();
+        WindowProtos.answer(1, found, 2).toBuilder()
+            .setCompactionCheckAgeMs(3)
+            .setUntimedCount(4)
+            .build();
     result.setAnswers(0, answer);
     result.addAnswersBuilder().setOutcome(Outcome.OUTCOME_FAILED).setError(result.getError());
 
@@ -146,7 +149,7 @@ class EncodedFieldsTest {
         result.getTopic(),
         new TimeWindow(result.getFromMs(), result.getToMs()),
         OptionalInt.of(result.getPartitionCount()));
-    windows.writeAnswer(1, found, 2, 3);
+    windows.writeAnswer(1, found, 4, 2, 3);
     windows.writePartitionError(0, result.getError());
     windows.writeQueryError(result.getError());
     windows.writePartitionListAge(result.getPartitionListAgeMs());

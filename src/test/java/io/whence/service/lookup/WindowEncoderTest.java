@@ -66,8 +66,11 @@ class WindowEncoderTest {
                       number(),
                       random.nextBoolean(),
                       ByteBuffer.allocate(random.nextInt(300))));
-      encoder.writeAnswer(partition, found, stalenessMs, compactionMs);
-      var expected = WindowProtos.answer(partition, found, stalenessMs).toBuilder();
+      long untimedCount = number();
+      encoder.writeAnswer(partition, found, untimedCount, stalenessMs, compactionMs);
+      var expected =
+          WindowProtos.answer(partition, found, stalenessMs).toBuilder()
+              .setUntimedCount(untimedCount);
       if (compactionMs >= 0) {
         expected.setCompactionCheckAgeMs(compactionMs);
       }

@@ -1,0 +1,93 @@
+package io.whence.model;
+
+/**
+ * Estimates the largest timestamp of the records that were deleted from a log, from the timestamps
+ * of the records at its first {@link #OFFSETS} remaining offsets.
+ *
+ * <p>Deleted records were appended before all remaining ones, so any remaining record that was on
+ * time bounds them. The first remaining records may be late, however, and the estimate allows for
+ * both signs of that:
+ *
+ * <ul>
+ *   <li><i>Disorder.</i> If records are up to {@code d} older than their predecessors, the oldest
+ *       one may be {@code d} older than a deleted one. The estimate adds {@code 2d} to it, because
+ *       a sample understates {@code d}.
+ *   <li><i>A jump.</i> If time advances by more in one step than in all earlier steps together, the
+ *       records before that step may all be late, and the one after it is the first on time. The
+ *       first step always qualifies.
+ * </ul>
+ *
+ * <p>Not thread-safe.
+ */
+public final class LogStartSample {
+  public static final int OFFSETS = 1000;
+
+  /** The estimate if the deleted records may have had any timestamp. */
+  public static final long UNBOUNDED = Long.MAX_VALUE;
+
+  /** Fewer records than this may all be late without showing it. */
+  private static final int MIN_RECORDS = 3;
+
+  private long count;
+  private long firstMs;
+  private long minMs = Long.MAX_VALUE;
+  private long maxMs = -1;
+  private long disorderMs;
+  private long afterJumpMs = -1;
+
+  /** Adds the next record in offset order. A negative timestamp is ignored. */
+  public void add(long timestampMs) {
+    if (timestampMs < 0) {
+      return;
+    }
+    if (count++ == 0) {
+      firstMs = timestampMs;
+    } else if (timestampMs - maxMs > maxMs - firstMs) {
+      afterJumpMs = timestampMs;
+    }
+    minMs = Math.min(minMs, timestampMs);
+    maxMs = Math.max(maxMs, timestampMs);
+    disorderMs = Math.max(disorderMs, maxMs - timestampMs);
+  }
+
+  /**
+   * Stands in for the first records, of which only the largest timestamp is known. Unless there is
+   * just one, they are assumed to span enough time that no later step is a jump.
+   */
+  public void addUnread(long offsetCount, long largestMs) {
+    add(largestMs);
+    firstMs = offsetCount > 1 ? -1 : firstMs;
+  }
+
+  public boolean isEmpty() {
+    return count == 0;
+  }
+
+  public LogStartSample copy() {
+    LogStartSample copy = new LogStartSample();
+    copy.count = count;
+    copy.firstMs = firstMs;
+    copy.minMs = minMs;
+    copy.maxMs = maxMs;
+    copy.disorderMs = disorderMs;
+    copy.afterJumpMs = afterJumpMs;
+    return copy;
+  }
+
+  /**
+   * Returns the estimate. In a log of at least {@link #OFFSETS} offsets, it never exceeds the
+   * sample's largest timestamp, so a search that ends beyond the sample need not read it.
+   *
+   * @param logOffsets the number of offsets that remain in the log
+   */
+  public long maxDeletedMs(long logOffsets) {
+    boolean isWholeLog = logOffsets < OFFSETS;
+    if (count == 0 || (isWholeLog && count < MIN_RECORDS && firstMs >= 0)) {
+      return UNBOUNDED;
+    }
+    long disorderBoundMs =
+        disorderMs > (Long.MAX_VALUE - minMs) / 2 ? UNBOUNDED : minMs + 2 * disorderMs;
+    long estimateMs = Math.max(afterJumpMs, disorderBoundMs);
+    return isWholeLog ? estimateMs : Math.min(estimateMs, maxMs);
+  }
+}
