@@ -4,6 +4,7 @@ import { apiTests, tlsTests } from './api-tests.js';
 import { browserTests } from './browser-tests.js';
 import { chartTests } from './chart-tests.js';
 import { lagTests } from './lag-tests.js';
+import { searchTests } from './search-tests.js';
 import { signInTests } from './sign-in-tests.js';
 import { Stack } from './stack.js';
 import { launchBrowser } from './tab.js';
@@ -19,6 +20,7 @@ test('console', { timeout: 900_000 }, async (t) => {
   await t.test('mutual TLS', (t) => tlsTests(t, secure));
   await t.test('sign-in', (t) => signInTests(t, team, browser, issuer));
   await t.test('browser', (t) => browserTests(t, plain, browser));
+  await t.test('search', (t) => searchTests(t, plain, browser));
   await t.test('lag', (t) => lagTests(t, live, browser, stack));
   // Last, because it stops the broker.
   await t.test('charts', (t) => chartTests(t, live, browser, stack));

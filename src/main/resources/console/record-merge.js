@@ -1,5 +1,6 @@
 // Reads the ranges of an export as one sequence.
 import { stream } from './api.js';
+import { RecordCounts } from './record-counts.js';
 
 /** @typedef {import('whence').Request<'ExportService/ExportRecords'>} Export */
 /** @typedef {import('./record-text.js').Row} Row */
@@ -11,8 +12,7 @@ const BUFFERED_RECORDS = 200;
 export class RecordMerge {
   /** The records merged so far. @type {Row[]} */
   rows = [];
-  /** Records that a filter omitted because they could not be decoded. */
-  undecodable = 0;
+  counts;
   #request;
   #cursors;
   #share;
@@ -21,11 +21,13 @@ export class RecordMerge {
   constructor(request) {
     const ranges = request.ranges ?? [];
     this.#request = request;
+    this.counts = new RecordCounts(request);
     this.#share = Math.max(2, Math.min(30, Math.floor(BUFFERED_RECORDS / ranges.length)));
     this.#cursors = ranges.map((range) => ({
       range,
       next: BigInt(range.startOffset ?? 0),
       end: BigInt(range.endOffset ?? 0),
+      lastLeaderEpoch: /** @type {number | undefined} */ (undefined),
       step: BigInt(this.#share),
       buffer: /** @type {Row[]} */ ([]),
     }));
@@ -47,18 +49,20 @@ export class RecordMerge {
   /** Tops up the buffers with one call. @param {AbortSignal} signal */
   async #read(signal) {
     const low = this.#cursors.filter(({ buffer, next, end }) => buffer.length < this.#share && next < end);
-    const ranges = low.map(({ range, next, end, step }) => ({
+    const ranges = low.map(({ range, next, end, step, lastLeaderEpoch }) => ({
       ...range,
+      lastLeaderEpoch,
       startOffset: String(next),
       endOffset: String(step < end - next ? next + step : end),
     }));
     const request = { ...this.#request, ranges, limit: String(low.length * this.#share) };
     for await (const response of stream('ExportService/ExportRecords', request, signal)) {
-      this.undecodable += Number(response.undecodableOmittedCount);
-      for (const { rangeIndex, records, nextOffset } of response.chunks) {
+      this.counts.add(response);
+      for (const { rangeIndex, records, nextOffset, lastLeaderEpoch } of response.chunks) {
         const cursor = low[rangeIndex];
         cursor.buffer.push(...records.map((record) => ({ ...cursor.range, ...record })));
         cursor.next = BigInt(nextOffset);
+        cursor.lastLeaderEpoch = lastLeaderEpoch;
       }
     }
     // A selective filter needs longer steps.

@@ -6,6 +6,9 @@
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"?|\{\s*}|\[\s*]|[{}[\],:]|[^\s"{}[\],:]+/g;
 const MAX_INDENT = 40;
+/** The headers in which Spring stores big-endian integers, as in NumericHeaders.java. */
+const NUMERIC_HEADER =
+  /^((kafka_dlt-|kafka_|x-)original-(partition|offset|timestamp)|kafka_(deliveryAttempt|replyPartition)|retry_topic-(attempts|backoff-timestamp|original-timestamp))$/;
 
 export const KEY_FORMATS = ['text', 'long', 'int', 'uuid', 'hex', 'base64'];
 
@@ -18,8 +21,17 @@ const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode
 /** @param {string} text */
 export const encodeText = (text) => toBase64(new TextEncoder().encode(text));
 
-/** Returns the bytes of a typed key as base64, or throws. @param {string} text @param {string} format */
-export function encodeKey(text, format) {
+/** @param {Uint8Array} bytes */
+const toHex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+
+/** @param {Uint8Array} bytes */
+const toInteger = (bytes) => String(BigInt.asIntN(bytes.length * 8, BigInt(`0x${toHex(bytes)}`)));
+
+/**
+ * Returns the bytes of a typed key or header value as base64, or throws.
+ * @param {string} text @param {string} format @param {'key' | 'header value'} subject
+ */
+export function encodeTyped(text, format, subject) {
   const token = text.trim();
   const bits = { long: 64, int: 32 }[format];
   let hex = token.replace(/^0x/i, '');
@@ -36,7 +48,7 @@ export function encodeKey(text, format) {
     hex = format === 'uuid' && /^\w{8}(-?\w{4}){3}-?\w{12}$/.test(token) ? token.replaceAll('-', '') : '';
   }
   if (!/^([\da-f]{2})+$/i.test(hex))
-    throw new Error(`The key is not a valid ${format}. Correct it or change its type.`);
+    throw new Error(`The ${subject} is not a valid ${format}. Correct it or change its type.`);
   return toBase64((hex.match(/../g) ?? []).map((pair) => Number.parseInt(pair, 16)));
 }
 
@@ -56,11 +68,18 @@ export function represent(base64, controlsAreText, format = 'text') {
       return { base64 };
     }
   }
-  const hex = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const hex = toHex(bytes);
   if (format === 'hex') return { hex };
   if (bytes.length !== { long: 8, int: 4, uuid: 16 }[format]) return { base64 };
   if (format === 'uuid') return { uuid: hex.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-') };
-  return { [format]: String(BigInt.asIntN(bytes.length * 8, BigInt(`0x${hex}`))) };
+  return { [format]: toInteger(bytes) };
+}
+
+/** Returns the digits of one of Spring's binary integer headers. @param {Row['headers'][number]} header */
+export function headerNumber({ key, value }) {
+  const bytes = toBytes(NUMERIC_HEADER.test(key) ? (value ?? '') : '');
+  const isBinary = bytes.length > 0 && bytes.length <= 8 && (bytes[0] < 32 || bytes[0] === 255);
+  return isBinary ? toInteger(bytes) : undefined;
 }
 
 /** Indents the start of a JSON document as text, because parsing would round 64-bit numbers. @param {string} json */
@@ -86,11 +105,26 @@ export function isJson(text) {
   }
 }
 
-/** @param {string} name @param {unknown} bytes @param {Decoded} decoded */
-function dataFields(name, bytes, decoded) {
+/**
+ * Returns the fields with which a replay restores the framing of decoded data, as in FramingFields.java.
+ * @param {'key' | 'value'} name @param {Row} row @param {NonNullable<Decoded>} decoded
+ */
+function framingFields(name, row, { schemaId, prefix }) {
+  const schemaHeaders = [`__${name}_schema_id`, `apicurio.${name}.globalId`, `apicurio.${name}.contentId`];
+  const inHeader = row.headers.some(({ key, value }) => value !== undefined && schemaHeaders.includes(key));
+  const usualPrefix = toBase64([0, ...[24, 16, 8, 0].map((shift) => ((schemaId ?? 0) >>> shift) & 255)]);
+  return {
+    [`${name}Prefix`]: inHeader || (prefix && prefix !== usualPrefix) ? (prefix ?? '') : undefined,
+    keyBytes: name === 'key' ? row.key : undefined,
+  };
+}
+
+/** @param {'key' | 'value'} name @param {Row} row @param {unknown} bytes @param {Decoded} decoded */
+function dataFields(name, row, bytes, decoded) {
   const marks = JSON.stringify({
     [`${name}SchemaId`]: decoded?.schemaId || undefined,
     [`${name}SchemaGuid`]: decoded?.schemaGuid || undefined,
+    ...(decoded?.json ? framingFields(name, row, decoded) : {}),
     [`${name}Error`]: decoded?.error || undefined,
   }).slice(1, -1);
   return `"${name}":${decoded?.json || JSON.stringify(bytes)}${marks && `,${marks}`}`;
@@ -111,8 +145,8 @@ export function jsonLine(row, decode, keyFormat) {
   const fields = [
     `"topic":${JSON.stringify(row.topic)},"partition":${row.partition},"offset":${row.info?.offset}`,
     JSON.stringify({ timestamp, time: new Date(timestamp), ...eventTime }).slice(1, -1),
-    dataFields('key', represent(row.key, !decode, keyFormat), row.decodedKey),
-    dataFields('value', represent(row.value, !decode), row.decodedValue),
+    dataFields('key', row, represent(row.key, !decode, keyFormat), row.decodedKey),
+    dataFields('value', row, represent(row.value, !decode), row.decodedValue),
     `"headers":${JSON.stringify(headers)}`,
   ];
   return `{${fields.join(',')}}\n`;

@@ -1,9 +1,19 @@
 // Previews, filters and downloads the records of a window.
 import { stream } from './api.js';
-import { count, plural, time } from './format.js';
+import { count, time } from './format.js';
 import { html } from './lit-html/lit-html.js';
+import { RecordCounts } from './record-counts.js';
 import { RecordMerge } from './record-merge.js';
-import { encodeKey, encodeText, indent, isJson, jsonLine, KEY_FORMATS, represent } from './record-text.js';
+import {
+  encodeText,
+  encodeTyped,
+  headerNumber,
+  indent,
+  isJson,
+  jsonLine,
+  KEY_FORMATS,
+  represent,
+} from './record-text.js';
 import { navigate, param } from './route.js';
 import { query, redraw, state } from './store.js';
 import { sourceCatalog } from './topics.js';
@@ -19,20 +29,32 @@ const MAX_DOWNLOAD_MIB = 256;
 
 const isShown = () => param('tab') === 'records';
 const keyFormat = () => (isShown() && param('keyFormat')) || 'text';
+const headerFormat = () => param('headerFormat') || 'text';
+/** The field filters, which the URL holds one per line. */
+const fieldFilters = () => param('where').split('\n').filter(Boolean);
 const usesEventTime = () => Boolean(sourceCatalog().value?.sources[0].eventTime);
+
+/** @param {string} text */
+function parseField(text) {
+  const [, pointer, value] = /^(\/[^=]*|)=(.*)$/.exec(text) ?? [];
+  if (value === undefined) throw new Error(`The field filter "${text}" is not of the form /customer/id=42.`);
+  return { pointer, value };
+}
 
 /** Adds the filters of the Records tab, or throws if one is invalid. @param {Export} window @returns {Export} */
 function filtered(window) {
   if (!isShown()) return window;
   const decode = Boolean(sourceCatalog().value?.sources[0]?.hasSchemaRegistry) && !param('raw');
   const [name, ...value] = param('header').split('=');
+  const headerValue = value.length ? encodeTyped(value.join('='), headerFormat(), 'header value') : undefined;
   return {
     ...window,
     decode,
     keepRawKeys: decode && keyFormat() !== 'text',
-    key: param('key') ? encodeKey(param('key'), keyFormat()) : undefined,
+    key: param('key') ? encodeTyped(param('key'), keyFormat(), 'key') : undefined,
     contains: param('contains') ? encodeText(param('contains')) : undefined,
-    headers: param('header') ? [{ key: name, value: value.length ? encodeText(value.join('=')) : undefined }] : [],
+    where: fieldFilters().map(parseField),
+    headers: param('header') ? [{ key: name, value: headerValue }] : [],
   };
 }
 
@@ -45,10 +67,10 @@ export async function download(window, signal) {
   const [request, format] = [filtered(window), keyFormat()];
   const parts = [];
   let bytes = 0;
-  let undecodable = 0;
-  for await (const { chunks, undecodableOmittedCount } of stream('ExportService/ExportRecords', request, signal)) {
-    undecodable += Number(undecodableOmittedCount);
-    const lines = chunks.flatMap(({ rangeIndex, records }) =>
+  const counts = new RecordCounts(request);
+  for await (const response of stream('ExportService/ExportRecords', request, signal)) {
+    counts.add(response);
+    const lines = response.chunks.flatMap(({ rangeIndex, records }) =>
       records.map((row) => jsonLine({ ...request.ranges?.[rangeIndex], ...row }, Boolean(request.decode), format)),
     );
     const part = new Blob([lines.join('')]);
@@ -59,7 +81,7 @@ export async function download(window, signal) {
     }
   }
   save(`${request.ranges?.[0].topic}-${request.fromMs}-${request.toMs}.jsonl`, parts);
-  if (undecodable) throw new Error(`The file may lack matches: ${plural(undecodable, 'record')} could not be decoded.`);
+  if (counts.skipped()) throw new Error(`The file may lack matches: ${counts.skipped()}.`);
 }
 
 /**
@@ -71,6 +93,15 @@ function content(base64, decoded, format) {
   if (value === null) return { encoding: 'null', text: '' };
   const [encoding, text] = typeof value === 'string' ? ['', value] : Object.entries(value)[0];
   return { encoding, text };
+}
+
+/** @param {Row['headers'][number]} header */
+function headerContent(header) {
+  const number = headerNumber(header);
+  if (number === undefined)
+    return content(header.value, undefined, header.key === param('header').split('=')[0] ? headerFormat() : 'text');
+  const isTime = header.key.endsWith('timestamp') && !number.startsWith('-');
+  return { encoding: 'integer', text: isTime ? `${number} (${time(number)})` : number };
 }
 
 /** @param {string} text */
@@ -109,7 +140,7 @@ function record(row, open) {
   const details = () => html`
     <dl>
       ${expanded('Key', key, row.decodedKey)}${expanded('Value', value, row.decodedValue)}
-      ${row.headers.map((header) => expanded(`Header ${header.key}`, content(header.value)))}
+      ${row.headers.map((header) => expanded(`Header ${header.key}`, headerContent(header)))}
     </dl>`;
   const failed = row.decodedKey?.error || row.decodedValue?.error;
   return html`
@@ -129,12 +160,24 @@ function filterForm(hasRegistry) {
     <label class="check">
       <input type="checkbox" .checked=${!param('raw')} @change=${() => navigate({ raw: param('raw') ? '' : 1 })}>Decode
     </label>`;
+  /** @param {Record<string, string>} values */
+  const submit = ({ key, text, header, ...fields }) => {
+    const where = Object.entries(fields).flatMap(([name, value]) => (name.startsWith('where') && value ? value : []));
+    navigate({ key, contains: text, header, where: where.join('\n') });
+  };
+  // There is always one empty input, for another filter.
+  const fieldInputs = [...fieldFilters(), ''].map(
+    (text, i) => html`
+      <label>${i ? 'And field' : 'Field'}<input name=${`where${i}`} placeholder="/customer/id=42" .value=${text}></label>`,
+  );
   return html`
-    <form class="fields filters" @submit=${onSubmit(({ key, text, header }) => navigate({ key, contains: text, header }))}>
+    <form class="fields filters" @submit=${onSubmit(submit)}>
       <label>Key<input name="key" .value=${param('key')}></label>
       ${select('Key type', keyFormat(), KEY_FORMATS, (format) => navigate({ keyFormat: format }))}
       <label>Value contains<input name="text" .value=${param('contains')}></label>
+      ${fieldInputs}
       <label>Header<input name="header" placeholder="name=value" .value=${param('header')}></label>
+      ${select('Header type', headerFormat(), KEY_FORMATS, (format) => navigate({ headerFormat: format }))}
       <button>Filter</button>${hasRegistry ? decodeBox : ''}
     </form>`;
 }
@@ -163,11 +206,11 @@ function pages(request) {
       <button ?disabled=${!view.first} @click=${show(view.first - PAGE_RECORDS)}>Previous</button>
       <button ?disabled=${rows.length <= end} @click=${show(end)}>Next</button>
     </footer>`;
-  const { undecodable } = view.merge;
+  const { counts } = view.merge;
   return [
-    warnings(undecodable > 0 && `Matches may be missing: ${plural(undecodable, 'record')} could not be decoded.`),
+    warnings(counts.skipped() && `Matches may be missing: ${counts.skipped()}.`),
     loaded(page, (rows) =>
-      rows.length ? list(rows) : empty('No records match', 'Check the key type, or change the filters.'),
+      rows.length ? list(rows) : empty('No records match', counts.noMatch(Boolean(param('raw')))),
     ),
   ];
 }
