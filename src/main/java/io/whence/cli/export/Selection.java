@@ -254,12 +254,6 @@ final class Selection {
         + "; retry after it ends, or use --isolation-level read_uncommitted instead";
   }
 
-  void reportNoMatch(Client client, ExportRecordsRequest request, List<ExportRange> ranges)
-      throws IOException, InterruptedException {
-    output().warn("no records match");
-    explainNoMatch(client, request, ranges);
-  }
-
   /**
    * Reports that the reader found no record. Adds a hint if the encoding of the keys, values or
    * headers prevents the filters from matching.
@@ -268,11 +262,6 @@ final class Selection {
       Client client, ExportRecordsRequest request, List<ExportRange> ranges, ExportReader reader)
       throws IOException, InterruptedException {
     reader.tally().reportNoMatch(request, output());
-    explainNoMatch(client, request, ranges);
-  }
-
-  private void explainNoMatch(Client client, ExportRecordsRequest request, List<ExportRange> ranges)
-      throws IOException, InterruptedException {
     if (filters.hasKeyOrValueFilter() || request.getHeadersCount() > 0) {
       List<String> hints = new ArrayList<>();
       scan(
