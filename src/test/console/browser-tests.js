@@ -1,6 +1,7 @@
 // Uses the console in headless Chromium, and compares what it shows with gRPC and the CLI.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { at, grpcClients, START } from './clients.js';
 import { eventually, FIXTURES, ROOT } from './stack.js';
 import { openTab } from './tab.js';
@@ -30,13 +31,13 @@ export async function browserTests(t, server, browser) {
     violations,
   } = await openTab(browser, server);
   const selection = () => ['from', 'to'].map((name) => Number(new URLSearchParams(page.url()).get(name)));
-  /** @param {string} command */
+  /** Must not block, because this process serves the Schema Registry. @param {string} command */
   const shell = (command) =>
-    execFileSync('bash', ['-c', `./${command}`], {
+    promisify(execFile)('bash', ['-c', `./${command}`], {
       cwd: ROOT,
       encoding: 'utf8',
       env: { ...process.env, WHENCE_SKIP_BUILD: '1', WHENCE_SERVER: server.grpc, WHENCE_TOKEN: 'admin' },
-    });
+    }).then(({ stdout }) => stdout);
   /** @param {string} group @param {bigint} nextOffset */
   async function commit(group, nextOffset) {
     const entries = [0, 1, 2, 3].map((partition) => ({ topic: 'orders', partition, nextOffset, allowRewind: true }));
@@ -123,10 +124,10 @@ export async function browserTests(t, server, browser) {
     await open({ view: 'topic', source: 'old', topic: 'large', from: 1709964002000, to: 1709964004000 });
     await hasColumn(2, [9007199254740995n, 73314510714175490n]);
     const command = await copied('CLI command');
-    assert.equal(await copied('Spark JSON'), shell(`${command} --format spark`).trim());
+    assert.equal(await copied('Spark JSON'), (await shell(`${command} --format spark`)).trim());
     assert.deepEqual(
       (await downloaded('Download')).split('\n').sort(),
-      shell(command.replace('window', 'export')).split('\n').sort(),
+      (await shell(command.replace('window', 'export'))).split('\n').sort(),
     );
   });
 
@@ -266,7 +267,7 @@ export async function browserTests(t, server, browser) {
     await open({ view: 'group', source: 'prod', group: 'billing' });
     await page.getByRole('link', { name: 'Skip…' }).nth(2).click();
     await hasColumn(4, [302]);
-    const plan = JSON.parse(shell(`${await copied('CLI command')} --format json`));
+    const plan = JSON.parse(await shell(`${await copied('CLI command')} --format json`));
     assert.deepEqual(
       plan.partitions.map((/** @type {Record<string, unknown>} */ row) => [row.partition, String(row.plannedOffset)]),
       [[2, '302']],
@@ -288,7 +289,7 @@ export async function browserTests(t, server, browser) {
     for (const group of [MARKUP, 'é\\\n\t']) {
       await open({ view: 'reset', source: 'prod', group, topic: 'orders', at: START });
       await hasColumn(3, Array(4).fill(group === MARKUP ? 400 : '–'));
-      assert.equal(JSON.parse(shell(`${await copied('CLI command')} --format json`)).group, group);
+      assert.equal(JSON.parse(await shell(`${await copied('CLI command')} --format json`)).group, group);
     }
   });
 
@@ -340,7 +341,7 @@ export async function browserTests(t, server, browser) {
     assert.match(await page.locator('.record pre').nth(1).innerText(), /^{\n {2}"id": 9007199254740993,\n/);
     await sees('Header trace');
     const command = (await copied('CLI command')).replace('window', 'export');
-    assert.equal(await downloaded('Download'), shell(`${command} --decode`));
+    assert.equal(await downloaded('Download'), await shell(`${command} --decode`));
 
     await enter('Value contains', '"PAID"');
     await hasRecords(3, [1, 303]);
