@@ -3,7 +3,6 @@ package io.whence.cli.export;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
 import io.whence.cli.options.Client;
-import io.whence.cli.options.ServerOptions;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Failure;
@@ -79,16 +78,6 @@ final class FileInput implements ReplayInput {
               .formatted(this.name, e.getMessage()),
           e);
     }
-  }
-
-  FileInput(String name, Client client, String source, OutputOptions output) throws IOException {
-    this(
-        name,
-        client,
-        source,
-        new SchemaFetcher(new ServerOptions(), new DecodeOptions(), ""),
-        false,
-        output);
   }
 
   private static InputStream open(String name) throws IOException {

@@ -17,10 +17,6 @@ final class FramingFields {
 
   private FramingFields() {}
 
-  static void write(JsonGenerator json, String name, ReadRecord record) throws IOException {
-    write(json, name, record, false);
-  }
-
   /** Writes the fields for the "key" or "value" of a record, which must have been decoded. */
   static void write(JsonGenerator json, String name, ReadRecord record, boolean taggedUnions)
       throws IOException {
