@@ -18,6 +18,7 @@ import com.networknt.schema.resource.SchemaLoader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -73,13 +74,24 @@ final class JsonSchemaValidator {
     String json = document.compactJson();
     // With oneOf and anyOf, the deepest error belongs to the alternative that matched best.
     Optional<com.networknt.schema.Error> error =
-        schema.validate(json, InputFormat.JSON).stream()
+        validate(json, document).stream()
             .max(Comparator.comparingInt(each -> each.getInstanceLocation().getNameCount()));
     if (error.isPresent()) {
       throw find(document, error.get().getInstanceLocation())
           .invalid(Ascii.truncate(error.get().getMessage(), 300, "..."));
     }
     return json.getBytes(UTF_8);
+  }
+
+  private List<com.networknt.schema.Error> validate(String json, DocumentNode document) {
+    try {
+      return schema.validate(json, InputFormat.JSON);
+    } catch (SchemaException e) {
+      throw document.invalid("the schema is invalid: " + Throwables.getRootCause(e).getMessage());
+    } catch (StackOverflowError e) {
+      // The validator does not limit its recursion, and a schema can consist of a reference cycle.
+      throw document.invalid("the schema or the document is nested too deeply to validate");
+    }
   }
 
   private static DocumentNode find(DocumentNode document, NodePath path) {

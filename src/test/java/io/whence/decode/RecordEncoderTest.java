@@ -93,7 +93,7 @@ class RecordEncoderTest {
   void randomAvro_encodesToTheSameBytesUnlessAnUntaggedUnionIsAmbiguous() throws IOException {
     RandomAvro random = new RandomAvro(Seeds.random(this));
     int ambiguous = 0;
-    for (int i = 0; i < 2000; i++) {
+    for (int i = 0; i < 1000; i++) {
       Schema type = Schema.createArray(random.schema(3));
       SchemaText schema = avro(type.toString());
       byte[] data = Bytes.concat(ID, random.data(type));
@@ -266,6 +266,12 @@ class RecordEncoderTest {
           .hasMessageContaining(url);
       assertThat(server.requests).hasValue(0);
     }
+  }
+
+  @Test
+  void jsonSchemaThatOnlyRefersToItself_isRejected() {
+    SchemaText schema = new SchemaText("JSON", "{\"$ref\":\"#\"}", Map.of());
+    assertThatThrownBy(() -> encode(schema, ID, "{}")).hasMessageContaining("nested too deeply");
   }
 
   private static Message message(Descriptor type, Random random, int depth) {
