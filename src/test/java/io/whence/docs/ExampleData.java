@@ -2,6 +2,7 @@ package io.whence.docs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.whence.decode.FakeRegistry;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaTopics;
@@ -10,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -21,6 +23,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** The topics and group offsets that the guides show. */
@@ -51,20 +54,51 @@ final class ExampleData {
         times.stream().map(t -> new ProducerRecord<>("events", 0, epochMs(t), t, t)).toList());
   }
 
-  /** Writes three records to {@code payments-dlq}, and creates {@code payments}. */
+  /** Writes the JSON topics {@code payments} and {@code payments-dlq}. */
   static void createDeadLetters(KafkaBroker broker) throws Exception {
     List<ProducerRecord<String, String>> records = new ArrayList<>();
-    for (String payment : List.of("10 USD", "20 EURO", "30 USD")) {
-      String key = "account-" + records.size();
-      var record = new ProducerRecord<>("payments-dlq", 0, epochMs("01:00"), key, payment);
+    for (String currency : List.of("USD", "EURO", "USD")) {
+      String payment =
+          "{\"amount\": %d, \"currency\": \"%s\"}".formatted(10 * (records.size() + 1), currency);
+      var record =
+          new ProducerRecord<>(
+              "payments-dlq", 0, epochMs("01:00"), "account-" + records.size(), payment);
       record
           .headers()
-          .add("error", (payment.endsWith("USD") ? "timeout" : "currency").getBytes(UTF_8));
+          .add("error", (currency.equals("USD") ? "timeout" : "currency").getBytes(UTF_8));
       records.add(record);
     }
     create(broker, 1, records);
+    create(
+        broker,
+        2,
+        IntStream.range(0, 20)
+            .mapToObj(i -> new ProducerRecord<>("payments", "account-" + i, "{}"))
+            .toList());
+  }
+
+  /** Writes an Avro record to {@code refunds-dlq}, and creates {@code refunds}. */
+  static void createAvroDeadLetter(KafkaBroker broker, FakeRegistry registry) throws Exception {
+    registry.registerAvro(
+        41,
+        """
+        {"type":"record","name":"Refund","fields":[
+        {"name":"amount","type":{"type":"bytes","logicalType":"decimal","precision":9,"scale":2}},
+        {"name":"currency","type":"string"}]}""");
+    var record =
+        new ProducerRecord<>(
+            "refunds-dlq",
+            "account-7".getBytes(UTF_8),
+            HexFormat.of().parseHex("0000000029" + "0407cf" + "084555524f"));
+    record.headers().add("error", "currency".getBytes(UTF_8));
     try (Admin admin = broker.admin()) {
-      KafkaTopics.create(admin, "payments", 2);
+      KafkaTopics.create(admin, "refunds-dlq", 1);
+      KafkaTopics.create(admin, "refunds", 2);
+    }
+    Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrapServers());
+    try (var producer =
+        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+      producer.send(record).get();
     }
   }
 

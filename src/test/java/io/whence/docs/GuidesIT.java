@@ -3,6 +3,7 @@ package io.whence.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.decode.FakeRegistry;
 import io.whence.testkit.CertificateAuthority;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.OidcIssuer;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands in docs/guides against the distribution and real brokers, and compares their
- * exit codes and output with the guides. Needs Bash, tar, curl and OpenSSL.
+ * exit codes and output with the guides. Needs Bash, tar, curl, jq and OpenSSL.
  */
 @Tag(Tags.EXTERNAL_TOOLS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -42,6 +43,7 @@ class GuidesIT {
   @AutoClose private static KafkaBroker prod;
   @AutoClose private static KafkaBroker west;
   @AutoClose private static OidcIssuer issuer;
+  @AutoClose private static FakeRegistry registry;
   @TempDir private Path directory;
 
   @BeforeAll
@@ -49,6 +51,7 @@ class GuidesIT {
     prod = KafkaBroker.start(Map.of());
     west = KafkaBroker.start(Map.of());
     issuer = new OidcIssuer();
+    registry = new FakeRegistry();
     ExampleData.createOrders(prod, 0);
     ExampleData.createOrders(west, 30);
     run(home, steps("deploy.md").subList(0, 1));
@@ -82,6 +85,7 @@ class GuidesIT {
   @Test
   void deadLetterReplayGuide_commandsProduceTheDocumentedOutput() throws Exception {
     ExampleData.createDeadLetters(prod);
+    ExampleData.createAvroDeadLetter(prod, registry);
     ExampleData.createInvoices(prod, minute -> true);
     ExampleData.createInvoices(west, minute -> minute / 10 != 1);
     run(directory, steps("replay-dead-letters.md"));
@@ -192,6 +196,8 @@ class GuidesIT {
             west.bootstrapServers(),
             "https://login.example.com/realms/main",
             issuer.url(),
+            "http://registry:8081",
+            registry.url(),
             "/mnt/kafka-logs",
             "'" + prod.logDir() + "'",
             " target/",
