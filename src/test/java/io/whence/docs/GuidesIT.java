@@ -66,6 +66,7 @@ class GuidesIT {
   void everyGuideInDocs_hasATest() {
     assertThat(GUIDES.toFile().list())
         .containsExactlyInAnyOrder(
+            "a-group-is-stuck.md",
             "deploy.md",
             "inspect-a-broker-disk.md",
             "monitor-time-lag.md",
@@ -109,6 +110,13 @@ class GuidesIT {
       run(directory, steps("rewind-a-group.md"));
     }
     assertThat(ExampleData.committed(prod, "billing")).isEqualTo(BILLING);
+    assertThat(ExampleData.committed(prod, "shipping")).containsExactly(7L, 8L, 9L);
+  }
+
+  @Test
+  void stuckGroupGuide_showsTheRecordAndOnlyPlansTheSkip() throws Exception {
+    ExampleData.commit(prod, "shipping", List.of(7L, 8L, 9L));
+    run(directory, steps("a-group-is-stuck.md"));
     assertThat(ExampleData.committed(prod, "shipping")).containsExactly(7L, 8L, 9L);
   }
 
