@@ -11,6 +11,7 @@ import io.whence.testkit.TextCalls;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -180,6 +181,7 @@ public final class BrokerRestartRun implements AutoCloseable {
   }
 
   private void replaceBroker(int id, boolean kill) {
+    System.out.println(Instant.now() + (kill ? " killing" : " stopping") + " broker " + id);
     if (kill) {
       kafka.broker(id).kill();
     } else {

@@ -60,7 +60,11 @@ final class CallLoops implements AutoCloseable {
     }
 
     private synchronized void onFailure(Throwable failure) {
-      failures.add(Instant.now() + " " + name + ": " + failure.getMessage());
+      String text = Instant.now() + " " + name + ": " + failure.getMessage();
+      if (failed == 0 && !stopped) {
+        System.out.println(text);
+      }
+      failures.add(text);
       failed++;
     }
 
