@@ -2,6 +2,7 @@ package io.whence.service.topic;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
+import io.whence.log.RangeStatistics;
 import io.whence.log.SegmentInfo;
 import io.whence.log.UnreplicatedPrefix;
 import io.whence.log.file.Damage;
@@ -151,7 +152,7 @@ public final class TopicDescriptions {
         () -> {
           LogSnapshot log = logs.snapshot(partition.partition());
           PartitionDescription.Builder description =
-              describe(log, request.getIncludeSegments(), scope.serverTimeMs())
+              describe(log, request.getIncludeSegments(), scope)
                   .setPartition(partition.partition());
           if (request.getIncludeTimestampReport()) {
             description.setTimestampReport(reports.report(partition, log));
@@ -166,12 +167,9 @@ public final class TopicDescriptions {
   }
 
   private static PartitionDescription.Builder describe(
-      LogSnapshot log, boolean withSegments, long serverTimeMs) {
+      LogSnapshot log, boolean withSegments, CallScope scope) {
     List<SegmentInfo> segments = log.segments();
-    TimestampHealth health =
-        segments.stream()
-            .map(SegmentInfo::timestamps)
-            .reduce(TimestampHealth.NONE, TimestampHealth::plus);
+    TimestampHealth health = RangeStatistics.retained(log, scope.cancellation());
     PartitionDescription.Builder description =
         PartitionDescription.newBuilder()
             .setLogStartOffset(log.logStartOffset())
@@ -179,7 +177,7 @@ public final class TopicDescriptions {
             .setLastStableOffset(log.lastStableOffset())
             .setSizeBytes(log.sizeBytes())
             .setSegmentCount(segments.size())
-            .setTimestamps(toProto(health, serverTimeMs))
+            .setTimestamps(toProto(health, scope.serverTimeMs()))
             .setPreload(preloadState(segments));
     UnreplicatedPrefix unreplicatedPrefix = log.unreplicatedPrefix();
     if (unreplicatedPrefix != null && !segments.isEmpty()) {
