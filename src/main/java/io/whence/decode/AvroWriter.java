@@ -175,11 +175,13 @@ final class AvroWriter {
     } else if (type.startsWith("timestamp-")) {
       return node.parse(
           "a time such as \"2024-03-09T02:00:00Z\"" + precision,
-          text -> sinceEpoch(Instant.parse(text), digits));
+          text -> sinceEpoch(Instant.parse(text.replace(' ', 'T')), digits));
     } else if (type.startsWith("local-timestamp-")) {
       return node.parse(
           "a local time such as \"2024-03-09T02:00:00\"" + precision,
-          text -> sinceEpoch(LocalDateTime.parse(text).toInstant(ZoneOffset.UTC), digits));
+          text ->
+              sinceEpoch(
+                  LocalDateTime.parse(text.replace(' ', 'T')).toInstant(ZoneOffset.UTC), digits));
     } else if (type.startsWith("time-") && !node.isNumber()) {
       // The reader writes a number if the time is not within one day.
       return node.parse(

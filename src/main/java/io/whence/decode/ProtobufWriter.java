@@ -38,7 +38,10 @@ final class ProtobufWriter {
     Message.Builder message = DynamicMessage.newBuilder(type);
     switch (type.getFullName()) {
       case "google.protobuf.Timestamp" -> {
-        Instant time = node.parse("a time such as \"2024-03-09T02:00:00Z\"", Instant::parse);
+        Instant time =
+            node.parse(
+                "a time such as \"2024-03-09T02:00:00Z\"",
+                text -> Instant.parse(text.replace(' ', 'T')));
         set(message, 1, time.getEpochSecond());
         set(message, 2, time.getNano());
       }

@@ -198,6 +198,14 @@ class RecordEncoderTest {
   }
 
   @Test
+  void timeWithASpaceOrAnOffset_isAccepted() throws IOException {
+    SchemaText millis = avro("{\"type\":\"long\",\"logicalType\":\"timestamp-millis\"}");
+    assertThat(encode(millis, ID, "\"1970-01-01 01:00:00.001+01:00\"")).isEqualTo("02");
+    assertThat(encode(PROTO, FIRST_MESSAGE, "{\"at\":\"1970-01-01 00:00:01Z\"}"))
+        .isEqualTo("00" + "ba01020801");
+  }
+
+  @Test
   void apicurioFramings_areKept() throws IOException {
     List<Header> headers =
         List.of(
