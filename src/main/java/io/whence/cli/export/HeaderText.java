@@ -29,8 +29,8 @@ final class HeaderText {
       Optional<String> topic = first(record, prefix + "topic");
       Optional<String> partition = first(record, prefix + "partition");
       Optional<String> offset = first(record, prefix + "offset");
-      if (topic.isPresent() && partition.isPresent() && offset.isPresent()) {
-        return Optional.of(topic.get() + "-" + partition.get() + " offset " + offset.get());
+      if (topic.isPresent() && offset.isPresent()) {
+        return Optional.of(topic.get() + partition.map(number -> "-" + number).orElse("") + " offset " + offset.get());
       }
     }
     return Optional.empty();
