@@ -140,6 +140,9 @@ public final class ExportCommand implements Callable<Integer> {
       }
       sorter.drainTo(printer);
       printer.finish();
+      if (plan.hasUntimedRecords()) {
+        reader.tally().forgetUntimedRecords();
+      }
       reader.reportOmissions(baseRequest, output());
       return reader;
     }

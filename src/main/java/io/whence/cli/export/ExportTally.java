@@ -66,6 +66,11 @@ final class ExportTally {
     }
   }
 
+  /** Discards the count of records without an event time, which the caller has reported. */
+  void forgetUntimedRecords() {
+    withoutEventTime = 0;
+  }
+
   /** Warns about records to which a filter could not be applied, or that had no event time. */
   void reportOmissions(ExportRecordsRequest request, OutputOptions output) {
     oldServerWarnings.forEach(

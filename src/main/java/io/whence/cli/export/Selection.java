@@ -135,7 +135,7 @@ final class Selection {
     }
     plan.trimRanges(partition -> startOffset(), toOffset);
     if (plan.unindexedEventTime) {
-      validateEventTime(client, request(source, isolation, plan.fromMs, plan.toMs), plan);
+      checkEventTimes(client, request(source, isolation, plan.fromMs, plan.toMs), plan);
     }
     warnAboutPlan(plan, window);
     if (last != null) {
@@ -165,6 +165,16 @@ final class Selection {
     return request.build();
   }
 
+  /** Validates an event time that has no index, and finds out whether deleted records matter. */
+  private void checkEventTimes(Client client, ExportRecordsRequest request, ExportPlan plan)
+      throws IOException, InterruptedException {
+    validateEventTime(client, request, plan);
+    if (search.lateness.millis().isEmpty() && !plan.hasNoTimeLimits()) {
+      ExportRecordsRequest unfiltered = withoutFilters(request).clearFromMs().clearToMs().build();
+      plan.sampleEventTimes((ranges, sink) -> scan(client, unfiltered, ranges, sink, Long.MAX_VALUE));
+    }
+  }
+
   /**
    * Sends a trial export request for a single offset, so that the server rejects an invalid {@code
    * --event-time} before the command prints how much data it will read.
@@ -192,6 +202,7 @@ final class Selection {
     if (!affectedByRetention.isEmpty() && (fromOffset != null || !window.startsAtEarliest())) {
       output.warn("retention may have deleted records of this window in " + affectedByRetention);
     }
+    plan.warnAboutUntimedRecords(output);
     if (!plan.fullScanPartitions.isEmpty()) {
       output.warn(
           "reading all of "

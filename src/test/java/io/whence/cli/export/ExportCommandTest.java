@@ -134,6 +134,9 @@ class ExportCommandTest {
     request.clearHeaders().addWhereBuilder().setPointer("/a");
     assertThatThrownBy(() -> readWithFailures(Status.UNAVAILABLE, request.build()))
         .hasMessageContaining("too old for --where");
+    request.clearWhere().setDecode(true).getDecodeSettingsBuilder().setTagUnions(true);
+    assertThatThrownBy(() -> readWithFailures(Status.UNAVAILABLE, request.build()))
+        .hasMessageContaining("too old for --tag-unions");
   }
 
   @ParameterizedTest
