@@ -1,5 +1,6 @@
 /**
- * Reads text files in the encodings that editors and shells produce. Uses only the JDK.
+ * Converts bytes to text: files in the encodings that editors and shells produce, and binary
+ * headers. Uses only the JDK.
  *
  * <p>Entry point: {@link io.whence.text.TextInput}.
  */

@@ -85,7 +85,7 @@ class LayerRules {
       service.lookup: service.routing
       service.watch: service.lookup
       service.group: service.routing lag reset
-      service.topic: service.request
+      service.topic: service.request text
       service: service.watch service.group service.topic
       grpc: service
       http: grpc time

@@ -3,7 +3,7 @@ package io.whence.cli.export;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Plurals;
-import io.whence.model.NumericHeaders;
+import io.whence.text.NumericHeaders;
 import io.whence.v1.ExportCounts;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;

@@ -1,7 +1,7 @@
 package io.whence.cli.export;
 
 import io.whence.cli.output.TimeDisplay;
-import io.whence.model.NumericHeaders;
+import io.whence.text.NumericHeaders;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.RecordHeader;
 import java.util.List;
@@ -30,7 +30,11 @@ final class HeaderText {
       Optional<String> partition = first(record, prefix + "partition");
       Optional<String> offset = first(record, prefix + "offset");
       if (topic.isPresent() && offset.isPresent()) {
-        return Optional.of(topic.get() + partition.map(number -> "-" + number).orElse("") + " offset " + offset.get());
+        return Optional.of(
+            topic.get()
+                + partition.map(number -> "-" + number).orElse("")
+                + " offset "
+                + offset.get());
       }
     }
     return Optional.empty();

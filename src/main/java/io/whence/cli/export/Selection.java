@@ -171,7 +171,8 @@ final class Selection {
     validateEventTime(client, request, plan);
     if (search.lateness.millis().isEmpty() && !plan.hasNoTimeLimits()) {
       ExportRecordsRequest unfiltered = withoutFilters(request).clearFromMs().clearToMs().build();
-      plan.sampleEventTimes((ranges, sink) -> scan(client, unfiltered, ranges, sink, Long.MAX_VALUE));
+      plan.sampleEventTimes(
+          (ranges, sink) -> scan(client, unfiltered, ranges, sink, Long.MAX_VALUE));
     }
   }
 

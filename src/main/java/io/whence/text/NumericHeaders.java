@@ -1,4 +1,4 @@
-package io.whence.model;
+package io.whence.text;
 
 import java.math.BigInteger;
 import java.util.OptionalLong;
