@@ -3,7 +3,7 @@ package io.whence.kafka;
 import com.google.common.collect.Comparators;
 import io.whence.model.Cancellation;
 import java.time.Duration;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Decides how long a call waits for a partition leader or group coordinator.
@@ -28,7 +28,8 @@ public record RetryPolicy(Duration requestTimeout) {
   /** One fifth of the caller's remaining time is reserved for the rest of the call. */
   private static final int RESERVED_TIME_DIVISOR = 5;
 
-  private static final ExponentialBackoff BACKOFF_MS = new ExponentialBackoff(20, 2, 500, 0.2);
+  private static final int FIRST_BACKOFF_MS = 20;
+  private static final int MAX_BACKOFF_MS = 500;
 
   /** Returns how long to retry without progress: 25 s, but two to five request timeouts. */
   public Duration limit() {
@@ -49,7 +50,9 @@ public record RetryPolicy(Duration requestTimeout) {
 
   /** Returns the delay before a retry. The first retry is number 0. */
   public static long backoffMs(int retry) {
-    return BACKOFF_MS.backoff(retry);
+    double delayMs = Math.min(MAX_BACKOFF_MS, Math.scalb((double) FIRST_BACKOFF_MS, retry));
+    return (long)
+        Math.min(MAX_BACKOFF_MS, delayMs * ThreadLocalRandom.current().nextDouble(0.8, 1.2));
   }
 
   static Duration beforeDeadline(Duration wanted, Cancellation cancellation) {

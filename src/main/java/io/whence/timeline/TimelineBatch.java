@@ -209,16 +209,6 @@ public final class TimelineBatch {
   }
 
   /**
-   * Returns whether the timeline has a record before the record that {@link #firstAtOrAfter} found.
-   */
-  public boolean hasPredecessor(int slot) {
-    SegmentTimeline timeline = timelines[slot];
-    return parts[slot] > 0
-        || rows[slot] > 0
-        || (timeline != null && timeline.first(hit) && hit.offset() < offsets[slot]);
-  }
-
-  /**
    * Returns the offsets of the records found. Elements are undefined for slots without a result.
    */
   public long[] offsets() {

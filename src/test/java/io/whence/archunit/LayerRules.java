@@ -130,6 +130,10 @@ class LayerRules {
         .isEmpty();
   }
 
+  /** Pure functions that the CLI runs itself, to encode edited records and check local files. */
+  private static final String CLIENT_SIDE =
+      "decode[.](DocumentNode|EncodingException|RecordEncoder|SchemaText|ValueSchema)\\b|model[.]LogStartSample";
+
   @ArchTest
   static final ArchRule commands_reachTheServiceOnlyThroughTheApi =
       noClasses()
@@ -139,7 +143,7 @@ class LayerRules {
           .resideOutsideOfPackages("io.whence.cli.serverless", "io.whence.cli.policy")
           .should()
           .dependOnClassesThat()
-          .haveNameMatching("io[.]whence[.](?!(cli|v1|time|text)[.]).*");
+          .haveNameMatching("io[.]whence[.](?!(cli|v1|time|text)[.]|" + CLIENT_SIDE + ").*");
 
   @ArchTest
   static final ArchRule timelines_areUsedOnlyByLogsAndTheResolver =
