@@ -2,6 +2,7 @@ package io.whence.cli.export;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.primitives.Longs;
 import com.google.gson.JsonObject;
@@ -42,6 +43,7 @@ class DecodeIT {
       [{"type":"record","name":"Frozen","fields":[{"name":"id","type":"int"}]},
        {"type":"record","name":"Closed","fields":[{"name":"id","type":"int"}]}]
       """;
+  private static final String UNTIMED = "1 record.* (no|without)[a-z ]* time";
   private static final String CUSTOMER = " --schema src/test/resources/registry/customer.proto";
 
   @TempDir private static Path directory;
@@ -66,6 +68,11 @@ class DecodeIT {
             "whence.kafka.k.bootstrap=" + cluster.address(),
             "whence.kafka.k.client-properties=" + clientFile,
             "whence.kafka.k.start=never",
+            "whence.kafka.events.bootstrap=" + cluster.address(),
+            "whence.kafka.events.client-properties=" + clientFile,
+            "whence.kafka.events.topics=unregistered",
+            "whence.kafka.events.commit-as=k",
+            "whence.kafka.events.event-time=value:/t,unit=s",
             "whence.kafka.bare.bootstrap=" + cluster.address(),
             "whence.kafka.bare.start=never",
             "whence.kafka.wrong.bootstrap=" + cluster.address(),
@@ -77,7 +84,16 @@ class DecodeIT {
   private static void fill() {
     List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
     for (String topic :
-        List.of("mixed", "accounts", "broken", "large", "growing", "plain", "linked", "glue")) {
+        List.of(
+            "mixed",
+            "accounts",
+            "broken",
+            "large",
+            "growing",
+            "plain",
+            "linked",
+            "glue",
+            "unregistered")) {
       cluster.create(topic, 1, Map.of());
     }
     for (Sample sample : SAMPLES) {
@@ -99,6 +115,7 @@ class DecodeIT {
     records.add(record("linked", null, HexFormat.of().parseHex("00000000010254")));
     records.add(
         record("glue", null, HexFormat.of().parseHex("0300b7b4a7f09c964e4aa687fb5de9ef0c6354")));
+    records.add(record("unregistered", null, HexFormat.of().parseHex("000000030154")));
     registry.registerInContext(".dc1", "linked-value", 1, FakeRegistry.schema("AVRO", UNION));
     cluster.send(records);
   }
@@ -167,6 +184,23 @@ class DecodeIT {
 
     assertThat(run("export timed --event-time value:/t,unit=s --schema " + schema).out())
         .contains("\"eventTimestamp\":42000");
+  }
+
+  @Test
+  void schemaRegisteredAfterItsRecordWasIndexed_resultsWarnAboutTheRecord() {
+    String window =
+        " unregistered --from 1970-01-01T00:00:01Z --to now --allow-unusual-time"
+            + served("events");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () -> assertThat(CliRun.of("window" + window).toString()).containsPattern(UNTIMED));
+
+    registry.registerAvro(
+        769, "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"t\",\"type\":\"int\"}]}");
+
+    assertThat(CliRun.of("window" + window).toString()).containsPattern(UNTIMED);
+    assertThat(CliRun.of("export" + window).err()).containsPattern(UNTIMED);
   }
 
   @Test
