@@ -265,7 +265,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         components.admin,
         replicatedTopic,
         healthy,
-        Deadline.in(components.options.timing().brokerTimeout(cancellation)),
+        Deadline.in(components.options.timing().retries().timeout(cancellation)),
         cancellation);
   }
 
