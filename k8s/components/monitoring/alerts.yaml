@@ -291,6 +291,15 @@ spec:
             summary: 'A node has not finished warming up'
             description: '{{ $labels.job }}: previous owners of {{ $labels.source }} partitions cannot release them. Run whence nodes.'
             runbook_url: 'docs/runbooks.md#whencehandoverstuck'
+        - alert: WhenceKafkaTruncated
+          expr: 'increase(whence_kafka_truncations_total[10m]) > 0'
+          for: 0m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'Kafka lost acknowledged records'
+            description: '{{ $labels.instance }}: a leader of source {{ $labels.source }} truncated a partition.'
+            runbook_url: 'docs/runbooks.md#whencekafkatruncated'
         - alert: WhenceGroupBehind
           # A late record can give a group that recently kept up a large time lag.
           expr: >-
