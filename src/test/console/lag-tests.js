@@ -1,4 +1,4 @@
-// The severity, trend and members of groups in a real broker.
+// The status and members of groups in a real broker.
 import assert from 'node:assert/strict';
 import { grpcClients, produce, timesUntil } from './clients.js';
 import { eventually } from './stack.js';
@@ -44,38 +44,48 @@ export async function lagTests(t, server, browser, stack) {
   await open({});
   await signIn('admin');
 
-  await t.test('a group seconds behind is healthy, and one 36 hours behind is not', async () => {
-    await commit('stuck', backlog, 0);
+  // A stall takes a minute, so this group starts first. Its commits show the server its usual interval.
+  const blocked = await createTopic('blocked', timesUntil(2000, 1000, id - HOUR));
+  let position = 0;
+  await eventually(async () => {
+    position += 10;
+    await commit('stuck', blocked, position);
+    assert.equal(await listedStatus('stuck'), 'Catching up: warn');
+  }, 120_000);
+  await stack.startConsumer(`stuck-${id}`, blocked);
+
+  await t.test('a group seconds behind is healthy, and one without a consumer is stopped', async () => {
+    await commit('stopped', backlog, 0);
     const fresh = await createTopic('fresh', [id]);
     let offset = 1;
     await eventually(async () => {
       await commit('prompt', fresh, offset++);
       await produce(grpc, fresh, 0, [Date.now()]);
-      assert.equal(await listedStatus('prompt'), 'Current: good');
+      assert.equal(await listedStatus('prompt'), 'Healthy: good');
     }, 120_000);
-    await eventually(async () => assert.equal(await listedStatus('stuck'), 'Stalled: bad'));
+    await eventually(async () => assert.equal(await listedStatus('stopped'), 'Stopped: warn'));
   });
 
-  await t.test('a group that is hours behind and losing ground, or close to retention, is red', async () => {
-    const growing = await createTopic('growing', timesUntil(2000, 1000, id - 3 * HOUR));
+  await t.test('a group that loses ground, or is close to retention, is marked', async () => {
+    const growing = await createTopic('growing', timesUntil(2000, 10, id - 3 * HOUR));
     let offset = 0;
     await eventually(async () => {
       await commit('slow', growing, offset++);
       await produce(grpc, growing, 0, Array(200).fill(id));
-      assert.equal(await listedStatus('slow'), 'Far behind: bad');
+      assert.equal(await listedStatus('slow'), 'Falling behind: warn');
     }, 120_000);
     await commit('late', await createTopic('expiring', [id - 9.5 * HOUR], { 'retention.ms': `${10 * HOUR}` }), 0);
     await eventually(async () => assert.equal(await listedStatus('late'), 'Data at risk: bad'), 120_000);
   });
 
-  await t.test("a group's page shows its trend, time to catch up, retention margin and recent lag", async () => {
+  await t.test("a group's page shows its status, time to catch up, retention margin and recent lag", async () => {
     let offset = 0;
     await open({ view: 'group', source: 'live', group: `recovering-${id}` });
     await eventually(async () => {
       offset += 2;
       await commit('recovering', backlog, offset);
       await click('Refresh');
-      assert.deepEqual([await stat('Status'), await stat('Trend')], ['Catching up', 'Catching up']);
+      assert.equal(await stat('Status'), 'Catching up');
       assert.match(await stat('Time to catch up'), /^\d+[smhd]/);
       assert.match(await stat('Retention margin'), /^[23]d/);
     }, 120_000);
@@ -91,7 +101,7 @@ export async function lagTests(t, server, browser, stack) {
   await t.test('a consumer that has never committed is listed with its backlog, and blocks a reset', async () => {
     const group = `silent-${id}`;
     await stack.startConsumer(group, backlog);
-    assert.equal(await listedStatus('silent'), 'Never committed: warn');
+    assert.equal(await listedStatus('silent'), 'No commit: warn');
     await open({ view: 'group', source: 'live', group });
     await sees('Stable · 1 member');
     await sees('1 assigned partition without a commit: up to 2,000 offsets unread');
@@ -100,6 +110,15 @@ export async function lagTests(t, server, browser, stack) {
     await open({ view: 'reset', source: 'live', group, topic: backlog, target: 'latest' });
     await sees("Stop the group's 1 member");
     assert.ok(await isDisabled('Apply…'));
+  });
+
+  await t.test('a consumer that stops committing is stuck, and its page fits a laptop screen', async () => {
+    await eventually(async () => assert.equal(await listedStatus('stuck'), 'Stuck: bad'), 180_000);
+    await page.setViewportSize({ width: 1366, height: 768 });
+    await open({ view: 'group', source: 'live', group: `stuck-${id}` });
+    await sees('worker-1');
+    const consumer = await page.locator('td').last().boundingBox();
+    assert.ok(consumer && consumer.x + consumer.width <= 1366, `the consumer is at ${JSON.stringify(consumer)}`);
   });
 
   await t.test('there was no script error, CSP violation or external request', () => assert.deepEqual(violations, []));

@@ -45,7 +45,7 @@ export function rate(amount, spanMs) {
 
 /** Turns LAG_STATUS_CAUGHT_UP into "Caught up". @param {string} constant */
 export function label(constant) {
-  const words = constant.replace(/^.*?(OUTCOME|STATUS|STATE|KIND|TREND|PURPOSE)_/, '').replaceAll('_', ' ');
+  const words = constant.replace(/^.*?(OUTCOME|STATUS|STATE|KIND|HEALTH|PURPOSE)_/, '').replaceAll('_', ' ');
   return words[0] + words.slice(1).toLowerCase();
 }
 

@@ -2,7 +2,7 @@
 import { ABSENT, count, duration, label, plural, time } from './format.js';
 import { lagRequest, timeLagColumn } from './groups.js';
 import { lagCharts } from './lag-chart.js';
-import { exclusions, groupStatus, partitionStatus, severity, statusBadge, trendText } from './lag-status.js';
+import { exclusions, groupStatus, partitionStatus, severity, statusBadge, timeLeft } from './lag-status.js';
 import { html } from './lit-html/lit-html.js';
 import { resetLink } from './reset-target.js';
 import { denial } from './rights.js';
@@ -50,10 +50,9 @@ function groupDetail({ results: [lag], serverTimeMs, eventTimes }) {
   const isKnown = partitions.some((row) => row.offsetLag !== undefined);
   return [
     stats({
-      Status: statusBadge(groupStatus(partitions)),
+      Status: statusBadge(groupStatus(sum, partitions)),
       'Time lag': duration(sum?.maxStalenessMs),
       'Offset lag': isKnown ? count(sum?.offsetLag) : ABSENT,
-      Trend: trendText(sum && { trend: sum.trend }),
       'Time to catch up': duration(sum?.catchUpMs),
       'Retention margin': duration(sum?.retentionMarginMs),
     }),
@@ -94,12 +93,11 @@ function partitionTable({ group, partitions }) {
     numeric('Partition', (row) => row.partition),
     {
       title: 'Status',
-      cell: (row) => statusBadge(partitionStatus(row), (row.error ?? row.recordsError)?.message),
+      cell: (row) => statusBadge(partitionStatus(row), (row.error ?? row.recordsError)?.message ?? timeLeft(row)),
       key: (row) => severity(partitionStatus(row)),
     },
     timeLagColumn(partitions, (row) => row.stalenessMs),
     { ...numeric('Offset lag', (row) => row.offsetLag ?? row.backlogOffsets), cell: offsetLag },
-    { title: 'Trend', cell: trendText },
     numeric('Committed', (row) => row.committedOffset),
     {
       ...numeric('Next unread record', (row) => row.nextUnread?.timestampMs),

@@ -1,7 +1,7 @@
 // Consumer groups ranked by time lag.
 import { ApiError, call } from './api.js';
 import { ABSENT, count, duration, plural } from './format.js';
-import { exclusions, groupStatus, partitionStatus, severity, statusBadge, trendText } from './lag-status.js';
+import { exclusions, groupStatus, partitionStatus, severity, statusBadge, timeLeft } from './lag-status.js';
 import { html } from './lit-html/lit-html.js';
 import { isolationLevel, link, param } from './route.js';
 import { live } from './store.js';
@@ -108,7 +108,7 @@ export function timeLagColumn(rows, lag) {
 }
 
 /** @param {Row} row */
-const statusOf = ({ sum, partitions }) => (sum && partitions ? groupStatus(partitions) : 'Failed');
+const statusOf = ({ sum, partitions }) => (sum && partitions ? groupStatus(sum, partitions) : 'Failed');
 
 /** @param {Row} row */
 function statusCell(row) {
@@ -116,7 +116,7 @@ function statusCell(row) {
     return statusBadge('Failed', row.error?.message ?? 'The group has too many partitions for one request.');
   const status = statusOf(row);
   const cause = row.partitions?.find((partition) => partitionStatus(partition) === 'Failed')?.error?.message;
-  return statusBadge(status, exclusions(row.sum) || cause);
+  return statusBadge(status, exclusions(row.sum) || cause || timeLeft(row.sum));
 }
 
 /** A sum over no partitions is 0, which would look caught up. @param {Row} row */
@@ -135,7 +135,6 @@ function groupTable(rows) {
     { title: 'Status', cell: statusCell, key: (row) => severity(statusOf(row)) },
     timeLagColumn(rows, (row) => row.sum?.maxStalenessMs),
     numeric('Offset lag', offsetLag, count),
-    { title: 'Trend', cell: (row) => trendText(row.sum) },
     numeric('Retention margin', (row) => row.sum?.retentionMarginMs, duration),
     {
       title: 'Members',

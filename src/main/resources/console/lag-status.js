@@ -1,5 +1,5 @@
-// Rates a group's lag by its time lag and trend.
-import { ABSENT, duration, HOUR, label, MINUTE, plural } from './format.js';
+// Shows the status that the server gives a group and its partitions.
+import { duration, label, plural } from './format.js';
 import { html } from './lit-html/lit-html.js';
 
 /** @import { GroupLag } from 'whence' */
@@ -9,58 +9,48 @@ import { html } from './lit-html/lit-html.js';
 const STATUSES = {
   'No offset': '',
   'Caught up': 'good',
-  Current: 'good',
+  Healthy: 'good',
   'Not followed': '',
+  Measuring: '',
   'Unknown topic': 'warn',
   'Unknown partition': 'warn',
   'Catching up': 'warn',
   Behind: 'warn',
-  'Falling behind': 'warn',
-  'Never committed': 'warn',
+  'No commit': 'warn',
   'Ahead of end': 'warn',
+  Stopped: 'warn',
+  'Falling behind': 'warn',
   'Stale topic': 'bad',
   Failed: 'bad',
-  'Far behind': 'bad',
-  Stalled: 'bad',
+  Stuck: 'bad',
   'Data at risk': 'bad',
   'Lost records': 'bad',
 };
 const ORDER = Object.keys(STATUSES);
+const NO_HEALTH = 'LAG_HEALTH_UNSPECIFIED';
 
-/** @param {Partition} row */
+/** Share groups and partitions without a lag have no health. @param {Partition} row */
 export function partitionStatus(row) {
   if (row.error?.metadata.excluded) return 'Not followed';
-  if (row.status === 'LAG_STATUS_BELOW_START') return 'Lost records';
-  if (row.status === 'LAG_STATUS_NO_OFFSET' && row.memberId && Number(row.backlogOffsets) > 0) return 'Never committed';
-  if (row.status !== 'LAG_STATUS_BEHIND') return label(row.status);
-  // Comparisons with an unknown time lag are false, so it never counts as current.
-  const lagMs = row.futureTimestamp ? Number.NaN : Number(row.stalenessMs);
-  if (Number(row.retentionMarginMs) < Math.min(HOUR, lagMs || HOUR)) return 'Data at risk';
-  // Between two commits, a healthy consumer is slightly behind and does not move.
-  if (lagMs < MINUTE) return 'Current';
-  if (row.trend === 'LAG_TREND_STALLED') return 'Stalled';
-  if (row.trend === 'LAG_TREND_CATCHING_UP') return 'Catching up';
-  if (lagMs >= HOUR) return 'Far behind';
-  return row.trend === 'LAG_TREND_FALLING_BEHIND' ? 'Falling behind' : 'Behind';
+  return label(row.health === NO_HEALTH ? row.status : row.health);
 }
 
 /** @param {string} status */
 export const severity = (status) => BigInt(ORDER.indexOf(status));
 
-/** The status of the worst partition. @param {Partition[]} partitions */
-export const groupStatus = (partitions) =>
-  partitions.map(partitionStatus).reduce((a, b) => (severity(b) > severity(a) ? b : a), ORDER[0]);
+/** @param {GroupLag['sum']} sum @param {Partition[]} partitions */
+export const groupStatus = (sum, partitions) =>
+  sum && sum.health !== NO_HEALTH
+    ? label(sum.health)
+    : partitions.map(partitionStatus).reduce((a, b) => (severity(b) > severity(a) ? b : a), ORDER[0]);
 
 /** @param {string} status @param {string} [detail] */
 export const statusBadge = (status, detail) => html`
   <span class="badge ${STATUSES[/** @type {keyof STATUSES} */ (status)]}">${status}</span>
   ${detail ? html`<small>${detail}</small>` : ''}`;
 
-/** @param {Pick<Partition, 'trend' | 'catchUpMs'> | undefined} lag */
-export function trendText(lag) {
-  if (!lag || lag.trend === 'LAG_TREND_UNSPECIFIED') return ABSENT;
-  return html`${label(lag.trend)}${Number(lag.catchUpMs) > 0 ? html`<p>${duration(lag.catchUpMs)} left</p>` : ''}`;
-}
+/** @param {Pick<Partition, 'catchUpMs'>} lag */
+export const timeLeft = ({ catchUpMs }) => (Number(catchUpMs) > 0 ? `${duration(catchUpMs)} left` : '');
 
 /** Names the partitions that the totals omit. @param {GroupLag['sum']} sum */
 export function exclusions(sum) {

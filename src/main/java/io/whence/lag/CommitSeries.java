@@ -1,5 +1,7 @@
 package io.whence.lag;
 
+import static io.whence.lag.LagForecast.TOLERATED_LAG_MS;
+
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class CommitSeries {
-  /** A consumer whose commits are less than this far behind keeps up. Bursts cause such delays. */
-  static final long TOLERATED_LAG_MS = 120_000;
-
   /** The latest commit is compared with one that is up to two of these periods older. */
   private static final long PERIOD_MS = 900_000;
 
@@ -100,7 +99,7 @@ final class CommitSeries {
       return trend;
     }
     if (windowMs < 4 * gapMs) {
-      return LagTrend.UNKNOWN;
+      return trend;
     }
     if (!isTolerated() && (hasTimes ? driftMs > toleranceMs && growth > 0 : growth > 2 * noise)) {
       return LagTrend.FALLING_BEHIND;

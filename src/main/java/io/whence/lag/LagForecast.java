@@ -13,6 +13,9 @@ import java.util.OptionalLong;
  */
 public record LagForecast(
     LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, OptionalLong retentionMarginMs) {
+  /** A consumer whose commits are less than this far behind keeps up. Bursts cause such delays. */
+  public static final long TOLERATED_LAG_MS = 120_000;
+
   public static final LagForecast UNKNOWN = of(LagTrend.UNKNOWN, 0, -1);
 
   /** Creates a forecast without a retention margin. A negative catch-up time is unknown. */

@@ -62,7 +62,12 @@ final class LagForecaster {
 
     /** Records a partition's lag, which must be known, and returns its forecast. */
     LagForecast add(int partition, PartitionLag lag, boolean behind, Assigned assigned) {
-      long timeLagMs = lag.isFutureTimestamp() ? -1 : lag.timeLagMs().orElse(-1);
+      // A timestamp far in the future indicates nothing about the lag.
+      long timeLagMs =
+          lag.nextUnread().map(RecordStamp::timestampMs).orElse(0L)
+                  > timeMs + LagForecast.TOLERATED_LAG_MS
+              ? -1
+              : lag.timeLagMs().orElse(-1);
       var sample =
           new Sample(
               timeMs,

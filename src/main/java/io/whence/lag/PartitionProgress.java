@@ -1,6 +1,6 @@
 package io.whence.lag;
 
-import static io.whence.lag.CommitSeries.TOLERATED_LAG_MS;
+import static io.whence.lag.LagForecast.TOLERATED_LAG_MS;
 
 import io.whence.lag.CommitSeries.Commit;
 import io.whence.lag.TopicLagSum.Assigned;

@@ -15,6 +15,7 @@ import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupQuery;
 import io.whence.v1.GroupState;
+import io.whence.v1.LagHealth;
 import io.whence.v1.LagStatus;
 import io.whence.v1.LatestPosition;
 import io.whence.v1.MaxTimestampPosition;
@@ -332,6 +333,8 @@ class KafkaLagProcessIT {
     assertThat(server.get("/q/metrics").body())
         .as("no trend before a commit could be expected")
         .doesNotContainPattern(series("trend", "lean", "stopped"));
+
+    assertThat(lag("lean", "stopped").getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_STOPPED);
 
     deleteBefore("orders", 2);
     awaitTimeLagHours("stopped", 7);

@@ -8,6 +8,7 @@ import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupSummary;
+import io.whence.v1.LagHealth;
 import io.whence.v1.LagStatus;
 import io.whence.v1.LagSum;
 import io.whence.v1.LagTrend;
@@ -116,71 +117,85 @@ final class LagCells {
   static Cell timeLag(PartitionLag lag) {
     return isTimeLagUnknown(lag)
         ? Cells.unknown()
-        : Cells.duration(lag.hasStalenessMs(), lag.getStalenessMs());
+        : duration("", lag.hasStalenessMs(), lag.getStalenessMs());
   }
 
   static Cell timeLag(GroupLag group, String prefix) {
     LagSum sum = group.getSum();
     if (!isTimeLagUnknown(group)) {
-      return maxDurationCell(prefix, sum.hasMaxStalenessMs(), sum.getMaxStalenessMs());
+      return duration(prefix, sum.hasMaxStalenessMs(), sum.getMaxStalenessMs());
     }
     long lowerBoundMs = largestKnownTimeLagMs(group);
     return lowerBoundMs == 0
         ? Cells.unknown()
-        : new Cell("at least " + TimeDisplay.formatDuration(lowerBoundMs), TextStyle.YELLOW);
+        : new Cell("at least " + TimeDisplay.formatShortDuration(lowerBoundMs), TextStyle.YELLOW);
   }
 
   static Cell span(PartitionLag lag) {
     return lacksRecordCount(lag) && !lag.hasSpanMs()
         ? Cells.unknown()
-        : Cells.duration(lag.hasSpanMs(), lag.getSpanMs());
+        : duration("", lag.hasSpanMs(), lag.getSpanMs());
   }
 
   static Cell span(GroupLag group, String prefix) {
     return isSpanUnknown(group)
         ? Cells.unknown()
-        : maxDurationCell(prefix, group.getSum().hasMaxSpanMs(), group.getSum().getMaxSpanMs());
+        : duration(prefix, group.getSum().hasMaxSpanMs(), group.getSum().getMaxSpanMs());
   }
 
-  private static Cell maxDurationCell(String prefix, boolean present, long ms) {
-    return present ? Cell.of(prefix + TimeDisplay.formatDuration(ms)) : Cells.none();
+  private static Cell duration(String prefix, boolean present, long ms) {
+    return present ? Cell.of(prefix + TimeDisplay.formatShortDuration(ms)) : Cells.none();
   }
 
   static Cell status(PartitionLag lag) {
+    if (lag.getHealth() != LagHealth.LAG_HEALTH_UNSPECIFIED) {
+      return status(lag.getHealth());
+    }
+    // Share groups, older servers and partitions without a lag report no health.
     if (isUncommitted(lag)) {
       return new Cell("no commit", TextStyle.YELLOW);
     }
-    TextStyle style =
-        switch (lag.getStatus()) {
-          case LAG_STATUS_CAUGHT_UP -> TextStyle.GREEN;
-          case LAG_STATUS_BEHIND -> TextStyle.PLAIN;
-          case LAG_STATUS_FAILED -> TextStyle.RED;
-          default -> TextStyle.YELLOW;
-        };
-    return new Cell(Cells.enumLabel(lag.getStatus(), "LAG_STATUS_"), style);
-  }
-
-  /**
-   * Formats the lag trend. An unknown trend is a blank cell, so that the table omits the column if
-   * every trend is unknown.
-   */
-  static Cell trend(LagTrend trend) {
-    String label = Cells.enumLabel(trend, "LAG_TREND_");
-    return switch (trend) {
-      case LAG_TREND_CATCHING_UP -> new Cell(label, TextStyle.GREEN);
-      case LAG_TREND_STEADY -> Cell.of(label);
-      case LAG_TREND_FALLING_BEHIND -> new Cell(label, TextStyle.YELLOW);
-      case LAG_TREND_STALLED -> new Cell(label, TextStyle.RED);
-      default -> BLANK;
+    String label = Cells.enumLabel(lag.getStatus(), "LAG_STATUS_");
+    return switch (lag.getStatus()) {
+      case LAG_STATUS_CAUGHT_UP -> new Cell(label, TextStyle.GREEN);
+      case LAG_STATUS_BEHIND ->
+          Cell.of(trend(lag.getTrend()).isEmpty() ? label : trend(lag.getTrend()));
+      case LAG_STATUS_FAILED -> new Cell(label, TextStyle.RED);
+      default -> new Cell(label, TextStyle.YELLOW);
     };
   }
 
-  /** Formats the estimated time until the group catches up, rounded up to whole seconds. */
+  static Cell status(LagSum sum) {
+    return sum.getHealth() == LagHealth.LAG_HEALTH_UNSPECIFIED
+        ? Cell.of(trend(sum.getTrend()))
+        : status(sum.getHealth());
+  }
+
+  private static Cell status(LagHealth health) {
+    TextStyle style =
+        switch (health) {
+          case LAG_HEALTH_HEALTHY -> TextStyle.GREEN;
+          case LAG_HEALTH_MEASURING -> TextStyle.PLAIN;
+          case LAG_HEALTH_STALE_TOPIC,
+              LAG_HEALTH_FAILED,
+              LAG_HEALTH_STUCK,
+              LAG_HEALTH_DATA_AT_RISK,
+              LAG_HEALTH_LOST_RECORDS ->
+              TextStyle.RED;
+          default -> TextStyle.YELLOW;
+        };
+    return new Cell(Cells.enumLabel(health, "LAG_HEALTH_"), style);
+  }
+
+  /** Returns the trend in words, or an empty string if it is unknown. */
+  static String trend(LagTrend trend) {
+    return trend == LagTrend.LAG_TREND_UNSPECIFIED || trend == LagTrend.UNRECOGNIZED
+        ? ""
+        : Cells.enumLabel(trend, "LAG_TREND_");
+  }
+
   static Cell catchUpTime(long ms) {
-    long seconds = ms / 1000 + (ms % 1000 == 0 ? 0 : 1);
-    return ms == 0
-        ? BLANK
-        : Cell.of(seconds < 120 ? seconds + " s" : TimeDisplay.formatDuration(ms));
+    return ms == 0 ? BLANK : Cell.of(TimeDisplay.formatShortDuration(ms));
   }
 
   static Cell retentionMargin(PartitionLag lag) {
@@ -192,7 +207,9 @@ final class LagCells {
   }
 
   private static Cell retentionMargin(long ms) {
-    return ms == 0 ? new Cell("none left", TextStyle.RED) : Cell.of(TimeDisplay.formatDuration(ms));
+    return ms == 0
+        ? new Cell("none left", TextStyle.RED)
+        : Cell.of(TimeDisplay.formatShortDuration(ms));
   }
 
   static Cell unsubscribed(GroupSummary group) {

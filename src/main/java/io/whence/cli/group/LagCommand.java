@@ -21,6 +21,7 @@ import io.whence.cli.output.Watch;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupSummary;
+import io.whence.v1.ScanOptions;
 import io.whence.v1.TopicPartitions;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +56,7 @@ import picocli.CommandLine.Parameters;
 @Formats(Format.csv)
 public final class LagCommand implements Callable<Integer> {
   private static final Pattern DURATION = Pattern.compile("\\d+(ms|s|m|h|d)");
+  private static final int MAX_SAMPLES = 60;
 
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
@@ -107,16 +108,14 @@ public final class LagCommand implements Callable<Integer> {
   @Option(
       names = "--wide",
       description =
-          "Show each partition's consumer and host. In JSON and CSV, also add the trend, catch-up"
-              + " time, retention margin and assigned topics that have no committed offsets.")
+          "Show each partition's consumer and host, or all columns of a summary. In JSON and CSV, also add the trend, catch-up time, retention margin and assigned topics that have no committed offsets.")
   private boolean wide;
 
   @Option(
       names = "--sample",
       paramLabel = "DURATION",
       description =
-          "Measure the trend over DURATION, such as 10s. It must exceed the group's commit interval"
-              + " (5s with auto-commit), or a healthy group appears stalled. Implies --wide in JSON and CSV.")
+          "Watch the commits for DURATION to measure the trend. 2m is enough for commit intervals up to 45s. Implies --wide in JSON and CSV.")
   private @Nullable String sample;
 
   @Option(
@@ -155,14 +154,15 @@ public final class LagCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     LagTable table = new LagTable(output, zone.display(), wide || members);
-    Function<Client, LagReport> query = query();
+    Function<Client, LagReport> query =
+        query(budget.options(!output.json() || allowIncompleteCounts));
     Watch refreshLoop = watch();
     Optional<Duration> interval =
         Optional.ofNullable(sample)
-            .map(text -> DurationText.parseInRange("--sample", text, "1s", "5m", "10s"));
+            .map(text -> DurationText.parseInRange("--sample", text, "1s", "1h", "2m"));
     checkUnusedOptions();
     try (Client client = server.connect()) {
-      interval.ifPresent(duration -> takeFirstSample(() -> query.apply(client), duration));
+      interval.ifPresent(duration -> takeSamples(client, duration));
       return refreshLoop.run(
           output,
           () -> {
@@ -179,17 +179,21 @@ public final class LagCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * Calls GetGroupLag once and sleeps for the sampling interval. The server determines whether the
-   * lag is growing or shrinking (the trend) by comparing the offsets at this call with the offsets
-   * at the next call.
-   */
-  private void takeFirstSample(Supplier<LagReport> query, Duration interval) {
-    if (!hasAnyGroup(query.get().lag())) {
+  /** Polls for the given time, because the server finds a group's commits in successive calls. */
+  private void takeSamples(Client client, Duration duration) {
+    Function<Client, LagReport> query =
+        query(ScanOptions.newBuilder().setAllowBounded(true).setMaxBytes(0).build());
+    if (!hasAnyGroup(query.apply(client).lag())) {
       return;
     }
     output.progress("sampling for " + sample);
-    Uninterruptibles.sleepUninterruptibly(interval);
+    long endNanos = System.nanoTime() + duration.toNanos();
+    long pauseNanos = Math.max(Duration.ofSeconds(1).toNanos(), duration.toNanos() / MAX_SAMPLES);
+    Uninterruptibles.sleepUninterruptibly(Duration.ofNanos(pauseNanos));
+    while (System.nanoTime() - endNanos < 0) {
+      var unused = query.apply(client);
+      Uninterruptibles.sleepUninterruptibly(Duration.ofNanos(pauseNanos));
+    }
     output.progress("");
   }
 
@@ -216,7 +220,6 @@ public final class LagCommand implements Callable<Integer> {
     unusedOptions.warnIf(!listsAllGroups(), "without --all-groups", "--sort");
     unusedOptions.warnIf(watch == null, "without --watch", "--rounds");
     unusedOptions.warnIf(true, "in Whence; 'whence offsets' shows leader epochs", "--verbose");
-    unusedOptions.warnIf(output.isTable() && isSummary(), "on a summary; add --offsets", "--wide");
     if (output.json()) {
       unusedOptions.warnIf(true, "with --format json, which has both sums and partitions", "--sum");
     } else if (members && output.format() == Format.csv) {
@@ -229,7 +232,7 @@ public final class LagCommand implements Callable<Integer> {
     }
   }
 
-  private Function<Client, LagReport> query() {
+  private Function<Client, LagReport> query(ScanOptions scan) {
     List<TopicPartitions> selectedPartitions = topics.selectedPartitions(List.of());
     List<String> groupIds = Stream.concat(groups.stream(), groupOptionValues.stream()).toList();
     if (groupIds.isEmpty() != listsAllGroups()) {
@@ -239,7 +242,7 @@ public final class LagCommand implements Callable<Integer> {
     GetGroupLagRequest requestTemplate =
         GetGroupLagRequest.newBuilder()
             .setSource(server.source())
-            .setScan(budget.options(!output.json() || allowIncompleteCounts))
+            .setScan(scan)
             .setIsolationLevel(isolation.level())
             .setIncludeMembers(showsAllFields())
             .build();
@@ -302,7 +305,7 @@ public final class LagCommand implements Callable<Integer> {
     }
     Membership.checkStateOption(report.listing(), output);
     report.listing().getWarningsList().forEach(output::note);
-    notes.print();
+    notes.print(!output.isTable() || !isSummary() || wide);
     if (!output.isTable()) {
       notes.printGroupsWithoutCommit(showsAllFields());
     }
@@ -315,8 +318,11 @@ public final class LagCommand implements Callable<Integer> {
                       "'%s' was read as a group; to set the interval, write --watch=%s"
                           .formatted(argument, argument)));
     }
-    if (sample != null) {
-      notes.printIfTrendIsMissing();
+    if (sample != null || (output.isTable() && watch == null)) {
+      notes.printIfTrendIsMissing(sample != null);
+    }
+    if (output.isTable()) {
+      notes.printBlockingRecords(server.asArguments());
     }
     tally.printFailures(output);
     return hasAnyGroup(response) || tally.hasFailures()
@@ -357,7 +363,7 @@ public final class LagCommand implements Callable<Integer> {
                   : " in "
                       + DisplayText.printable(PartitionSet.of(selectedPartitions).toString())));
     } else if (isSummary()) {
-      table.printSums(report, isolation.label());
+      table.printSums(report, isolation.label(), states != null || members, wide);
     } else {
       response.getResultsList().forEach(group -> table.print(response, group, isolation.label()));
     }

@@ -124,6 +124,6 @@ record LagCsv(OutputOptions output, boolean wide) {
   }
 
   private static String trend(LagTrend trend) {
-    return LagCells.trend(trend).text().replace(' ', '_');
+    return LagCells.trend(trend).replace(' ', '_');
   }
 }

@@ -1,12 +1,16 @@
 package io.whence.cli.group;
 
 import io.whence.cli.options.ScanBudgetOption;
+import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.ShellText;
 import io.whence.cli.output.StalenessNotes;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupLag;
+import io.whence.v1.LagHealth;
 import io.whence.v1.LagTrend;
 import io.whence.v1.PartitionLag;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +24,12 @@ import java.util.stream.Stream;
  */
 record LagNotes(OutputOptions output, GetGroupLagResponse response) {
   private static final int MAX_TOPIC_ERRORS_SHOWN = 3;
+  private static final int MAX_COMMANDS_SHOWN = 3;
 
-  void print() {
-    if (anyGroup(LagNotes::exceedsScanBudget)) {
+  void print(boolean showsRecordCounts) {
+    if (anyGroup(
+        group ->
+            exceedsScanBudget(group) && (showsRecordCounts || LagCells.isTimeLagUnknown(group)))) {
       output.note(ScanBudgetOption.UNKNOWN_NOTE);
     }
     if (anyGroup(group -> LagCells.isShareGroup(group) && LagCells.isTimeLagUnknown(group))) {
@@ -88,12 +95,51 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
     }
   }
 
-  void printIfTrendIsMissing() {
-    if (partitions().anyMatch(PartitionLag::hasOffsetLag)
-        && partitions().allMatch(lag -> lag.getTrend() == LagTrend.LAG_TREND_UNSPECIFIED)) {
+  /** Explains an unknown trend. {@code sampled} is whether the command already waited for one. */
+  void printIfTrendIsMissing(boolean sampled) {
+    if (anyGroup(group -> group.getSum().getHealth() == LagHealth.LAG_HEALTH_MEASURING)) {
       output.note(
-          "no trend: the offsets were rewound, the group is a share group, or the server is too"
-              + " old to measure one");
+          sampled
+              ? "measuring: too few commits so far; sample for three commit intervals, or for 20m if the group never commits"
+              : "measuring: a trend needs several commits; add --sample 2m, or three commit intervals if that is longer");
+    } else if (sampled
+        && partitions().anyMatch(PartitionLag::hasOffsetLag)
+        && partitions()
+            .allMatch(
+                lag ->
+                    lag.getTrend() == LagTrend.LAG_TREND_UNSPECIFIED
+                        && lag.getHealth() == LagHealth.LAG_HEALTH_UNSPECIFIED)) {
+      output.note("no trend: the group is a share group, or the server is too old to measure one");
+    }
+  }
+
+  /** Prints the commands that show the records at which running consumers are stuck. */
+  void printBlockingRecords(String connectionOptions) {
+    List<String> commands = new ArrayList<>();
+    for (GroupLag group : response.getResultsList()) {
+      for (PartitionLag lag : group.getPartitionsList()) {
+        boolean isStuck =
+            lag.getHealth() == LagHealth.LAG_HEALTH_STUCK
+                || (lag.getTrend() == LagTrend.LAG_TREND_STALLED && !lag.getMemberId().isEmpty());
+        if (isStuck && lag.hasNextUnread()) {
+          commands.add(
+              "whence read %s --offset %s --max 1%s"
+                  .formatted(
+                      ShellText.quote(lag.getTopic() + ":" + lag.getPartition()),
+                      lag.getNextUnread().getOffset(),
+                      connectionOptions));
+        }
+      }
+    }
+    if (!commands.isEmpty()) {
+      output.note(
+          commands.size() > MAX_COMMANDS_SHOWN
+              ? "stuck: to see the blocking record in %s of %s partitions, run"
+                  .formatted(MAX_COMMANDS_SHOWN, commands.size())
+              : "stuck: to see the blocking record, run");
+      commands.stream()
+          .limit(MAX_COMMANDS_SHOWN)
+          .forEach(command -> output.out().println("    " + DisplayText.printable(command)));
     }
   }
 

@@ -17,6 +17,7 @@ import io.whence.v1.LagStatus;
 import io.whence.v1.LagSum;
 import io.whence.v1.PartitionLag;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -39,11 +40,16 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
           Column.right("records", row -> LagCells.records(row.sum())),
           Column.right("max time lag", row -> LagCells.timeLag(row.lag(), "")),
           Column.right("max span", row -> LagCells.span(row.lag(), "")),
-          Column.of("trend", row -> LagCells.trend(row.sum().getTrend())),
+          Column.of("status", row -> LagCells.status(row.sum())),
           Column.right("catch-up", row -> LagCells.catchUpTime(row.sum().getCatchUpMs())),
           Column.right("retention margin", row -> LagCells.retentionMargin(row.sum())),
           Column.of("unsubscribed", row -> LagCells.unsubscribed(row.summary())),
           Column.of("notes", row -> LagCells.notes(row.lag())));
+
+  /** A summary omits these columns by default, so that a group takes one line of 80 characters. */
+  private static final Set<String> MEMBER_COLUMNS = Set.of("state", "members", "unsubscribed");
+
+  private static final Set<String> WIDE_COLUMNS = Set.of("partitions", "records", "max span");
 
   public LagTable(OutputOptions output, TimeDisplay times) {
     this(output, times, false);
@@ -88,9 +94,14 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
   }
 
   /** Prints one row of totals for each group. */
-  void printSums(LagReport report, String isolation) {
+  void printSums(LagReport report, String isolation, boolean showsState, boolean wide) {
     printSource(report.lag(), isolation);
-    output.table(TextTable.of(GROUP_COLUMNS, report.rows()));
+    List<Column<Row>> columns =
+        GROUP_COLUMNS.stream()
+            .filter(column -> wide || showsState || !MEMBER_COLUMNS.contains(column.header()))
+            .filter(column -> wide || !WIDE_COLUMNS.contains(column.header()))
+            .toList();
+    output.table(TextTable.of(columns, report.rows()));
     output.line("");
   }
 
@@ -116,9 +127,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
         right("records", LagCells::records).withTotal(LagCells.records(sum)),
         right("time lag", LagCells::timeLag).withTotal(LagCells.timeLag(group, "max ")),
         right("span", LagCells::span).withTotal(LagCells.span(group, "max ")),
-        left("status", LagCells::status),
-        left("trend", lag -> LagCells.trend(lag.getTrend()))
-            .withTotal(LagCells.trend(sum.getTrend())),
+        left("status", LagCells::status).withTotal(LagCells.status(sum)),
         right("catch-up", lag -> LagCells.catchUpTime(lag.getCatchUpMs()))
             .withTotal(LagCells.catchUpTime(sum.getCatchUpMs())),
         right("retention margin", LagCells::retentionMargin)

@@ -3,10 +3,14 @@ package io.whence.cli.options;
 import com.google.common.net.HostAndPort;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.EventTimeNotes;
+import io.whence.cli.output.ShellText;
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -17,6 +21,8 @@ import picocli.CommandLine.Spec;
 public final class ServerOptions {
   private static final int DEFAULT_PORT = 9000;
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
+  private static final Pattern CONNECTION_OPTION =
+      Pattern.compile("--(server|source|bootstrap-server|command-config|dir|tls.*|token-file)");
 
   @Option(
       names = "--server",
@@ -50,6 +56,25 @@ public final class ServerOptions {
   /** Returns the source name, or an empty string for the default. */
   public String source() {
     return source;
+  }
+
+  /** Returns the given connection options, each after a space, for use in a suggested command. */
+  public String asArguments() {
+    StringBuilder arguments = new StringBuilder();
+    for (OptionSpec option :
+        command == null
+            ? List.<OptionSpec>of()
+            : command.commandLine().getParseResult().matchedOptions()) {
+      if (CONNECTION_OPTION.matcher(option.longestName()).matches()) {
+        arguments.append(' ').append(option.longestName());
+        if (!option.typeInfo().isBoolean()) {
+          option
+              .originalStringValues()
+              .forEach(value -> arguments.append(' ').append(ShellText.quote(value)));
+        }
+      }
+    }
+    return arguments.toString();
   }
 
   /** Opens a connection; nothing is sent before the first call. */

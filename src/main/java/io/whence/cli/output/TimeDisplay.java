@@ -92,6 +92,20 @@ public record TimeDisplay(ZoneId zone) {
         : hours / 24 + " d " + hours % 24 + " h";
   }
 
+  /** Formats a non-negative duration with its two largest units, as the console does: "2h 46m". */
+  public static String formatShortDuration(long ms) {
+    if (ms < 1_000) {
+      return ms == 0 ? "0s" : ms + "ms";
+    }
+    long[] parts = {ms / 86_400_000, ms / 3_600_000 % 24, ms / 60_000 % 60, ms / 1_000 % 60, 0};
+    int first = 0;
+    while (parts[first] == 0) {
+      first++;
+    }
+    String text = parts[first] + "dhms".substring(first, first + 1);
+    return parts[first + 1] == 0 ? text : text + " " + parts[first + 1] + "dhms".charAt(first + 1);
+  }
+
   private boolean isUtc() {
     return zone.normalized().equals(ZoneOffset.UTC);
   }

@@ -236,7 +236,13 @@ public final class LagHandler {
           GetGroupLagResponse.newBuilder()
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
-      selected.forEach(query -> response.addResults(result(query, lags)));
+      for (ExpandedQuery query : selected) {
+        GroupLag.Builder result = result(query, lags);
+        if (request.getIncludeMembers() && result.hasSum()) {
+          LagHealths.addTo(result, scope.serverTimeMs());
+        }
+        response.addResults(result);
+      }
       response.putAllEventTimes(
           EventTimeFields.of(
               logs.source(),
@@ -266,11 +272,11 @@ public final class LagHandler {
           query, group, members, partitions.of(query, group, members, field), null);
     }
 
-    GroupLag result(ExpandedQuery selected, Function<Lookup, PartitionLagResult> lags) {
+    GroupLag.Builder result(ExpandedQuery selected, Function<Lookup, PartitionLagResult> lags) {
       PartitionError error = selected.error();
       if (error != null) {
         statusCounts.merge(LagStatus.FAILED, 1L, Long::sum);
-        return GroupLag.newBuilder().setGroup(selected.name()).setError(error).build();
+        return GroupLag.newBuilder().setGroup(selected.name()).setError(error);
       }
       GroupLag.Builder result =
           GroupLag.newBuilder().setGroup(selected.name()).setExists(selected.group().isPresent());
@@ -300,7 +306,7 @@ public final class LagHandler {
         result.addPartitions(message);
       }
       sum.judgeByTopics(finish(selected, topicSums, result));
-      return result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded())).build();
+      return result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded()));
     }
 
     private List<LagSum> finish(

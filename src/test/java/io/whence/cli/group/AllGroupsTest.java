@@ -14,6 +14,7 @@ import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupQuery;
 import io.whence.v1.GroupState;
+import io.whence.v1.LagHealth;
 import io.whence.v1.LagSum;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
@@ -65,7 +66,7 @@ class AllGroupsTest extends CommandFixture {
       quoteCharacter = '~',
       textBlock =
           """
-          --describe | (?s)stuck +empty +0 +1 +5 .*busy +stable +1 +1 +900 .*legacy
+          --describe --wide | (?s)stuck +empty +0 +1 +5 .*busy +stable +1 +1 +900 .*legacy
           --sort offsets | (?s)busy.*stuck
           --members | busy +app +/10.0.0.1 +t partitions 0-1 +m-1
           --offsets | (?s)group stuck.*group busy
@@ -163,7 +164,7 @@ class AllGroupsTest extends CommandFixture {
     }
 
     assertThat(run(line.split(" "))).isZero();
-    assertThat(out.toString()).containsPattern("busy +stable").doesNotContain("stuck");
+    assertThat(out.toString()).containsPattern("busy .*900").doesNotContain("stuck");
   }
 
   @ParameterizedTest
@@ -246,6 +247,31 @@ class AllGroupsTest extends CommandFixture {
     assertThat(run("lag", "--all-groups")).isZero();
 
     assertThat(err.toString()).containsOnlyOnce("compaction").contains("t partition 0", "up to 5");
+  }
+
+  @Test
+  void summaryAtEightyColumns_takesOneLinePerGroup() {
+    respond(lag("stuck", 5, 0), withEveryEstimate("payments-fraud-scoring"));
+    System.setProperty("whence.columns", "80");
+    try {
+      assertThat(run("lag", "--all-groups")).isZero();
+    } finally {
+      System.clearProperty("whence.columns");
+    }
+
+    assertThat(out.toString())
+        .containsPattern(
+            "payments-fraud-scoring +123456789 +2h 46m +falling behind +59m 59s +23h 59m\n +stuck +5 +0s\n");
+  }
+
+  private static GroupLag withEveryEstimate(String name) {
+    GroupLag.Builder group = lag(name, 123_456_789, 9_960_000).toBuilder();
+    group
+        .getSumBuilder()
+        .setHealth(LagHealth.LAG_HEALTH_FALLING_BEHIND)
+        .setCatchUpMs(3_599_000)
+        .setRetentionMarginMs(86_340_000);
+    return group.build();
   }
 
   private void respond(GroupLag... groups) {

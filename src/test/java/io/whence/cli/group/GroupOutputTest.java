@@ -87,7 +87,7 @@ class GroupOutputTest extends CommandFixture {
   @ParameterizedTest
   @CsvSource({
     "lag g, '(?s)70 +unknown.*sum +1 +70 +unknown'",
-    "lag g --sum, g +1 +70 +unknown",
+    "lag g --sum --wide, g +1 +70 +unknown",
     "lag g --format csv, 'g,t,0,,,70,,,,behind'"
   })
   void lagWithoutRecordCount_showsRecordsAsUnknown(String line, String pattern) {
@@ -145,7 +145,7 @@ class GroupOutputTest extends CommandFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"lag g, max 5.000 s", "lag g --sum, 5.000 s", "lag g --sum --format csv, 5000"})
+  @CsvSource({"lag g, max 5s", "lag g --sum --wide, 5s", "lag g --sum --format csv, 5000"})
   void lagWithoutRecordCount_stillShowsTimeSpanOfUnreadRecords(String line, String span) {
     server.answer(
         GetGroupLagResponse.newBuilder()

@@ -60,9 +60,9 @@ class LagCommandTest extends CommandFixture {
     assertThat(out.toString())
         .contains("group billing\n")
         .contains("source embedded, read uncommitted, at 2024-03-09T14:00:00.000+08:00")
-        .containsPattern("orders +0 +40 +51 +11 +10 +2 h 3 min +60.500 s +behind +future\\n")
+        .containsPattern("orders +0 +40 +51 +11 +10 +2h 3m +1m +behind +future\\n")
         .containsPattern("orders +1 +– +7 +– +– +– +– +no offset\\n")
-        .containsPattern("sum +2 +11 +10 +max 2 h 3 min +max 60.500 s +1 no offset\\n")
+        .containsPattern("sum +2 +11 +10 +max 2h 3m +max 1m +1 no offset\\n")
         .doesNotContain("-1");
   }
 
@@ -152,7 +152,7 @@ class LagCommandTest extends CommandFixture {
             group(LagSum.newBuilder().setPartitionCount(2).setOffsetLag(5).setRecordLag(4)),
             GroupLag.newBuilder().setGroup("nobody").setSum(LagSum.newBuilder())));
 
-    assertThat(run("lag", "billing", "nobody", "--sum")).isZero();
+    assertThat(run("lag", "billing", "nobody", "--sum", "--wide")).isZero();
     assertThat(out.toString())
         .containsPattern("billing +2 +5 +4 +– +–\\n")
         .containsPattern("nobody +0 +– +– +– +– +no committed offsets\\n");
@@ -251,8 +251,8 @@ class LagCommandTest extends CommandFixture {
         "lag g --watch --rounds 0|--rounds 0: must be at least 1",
         "lag g --watch --rounds -3|--rounds -3: must be at least 1",
         "lag g --watch --format json|--watch cannot be combined",
-        "lag g --sample 0s|--sample '0s': expected a duration from 1s to 5m",
-        "lag g --sample 1h|--sample '1h': expected a duration from 1s to 5m",
+        "lag g --sample 0s|--sample '0s': expected a duration from 1s to 1h",
+        "lag g --sample 2h|--sample '2h': expected a duration from 1s to 1h",
         "lag --match (|--match '(' is not a valid regular expression",
         "lag g --match g*|specify either GROUP or --match",
         "lag --all-groups --state stable|write --state=STATES",

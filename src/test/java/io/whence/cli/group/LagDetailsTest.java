@@ -9,6 +9,7 @@ import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupState;
+import io.whence.v1.LagHealth;
 import io.whence.v1.LagStatus;
 import io.whence.v1.LagSum;
 import io.whence.v1.LagTrend;
@@ -33,10 +34,10 @@ class LagDetailsTest extends CommandFixture {
     assertThat(server.request(GetGroupLagRequest.class).getIncludeMembers()).isTrue();
     assertThat(out.toString())
         .contains("group billing (stable, 1 member)")
-        .containsPattern("time lag +span +status +trend +catch-up +retention margin +consumer")
-        .containsPattern("orders +0 +40 .* behind +catching up +42 s +3 h 0 min +=app +10.0.0.1\\n")
+        .containsPattern("time lag +span +status +catch-up +retention margin +consumer")
+        .containsPattern("orders +0 +40 .* 800ms +catching up +41s +3h +=app +10.0.0.1\\n")
         .containsPattern("orders +1 +– +7 .* no commit +=app +10.0.0.1 +backlog 7\\n")
-        .containsPattern("sum +2 .* catching up +42 s +3 h 0 min +1 no commit \\(backlog 7\\)\\n");
+        .containsPattern("sum +2 .* catching up +41s +3h +1 no commit \\(backlog 7\\)\\n");
   }
 
   @Test
@@ -115,6 +116,34 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
+  void stuckPartition_printsTheCommandThatShowsItsRecord() {
+    GroupLag.Builder group = running();
+    group
+        .getPartitionsBuilder(0)
+        .setPartition(3)
+        .setHealth(LagHealth.LAG_HEALTH_STUCK)
+        .getNextUnreadBuilder()
+        .setOffset(41);
+    respond(group);
+
+    assertThat(run("lag", "billing", "--source", "my prod")).isZero();
+    assertThat(out.toString())
+        .containsPattern("orders +3 .* stuck ")
+        .containsPattern("whence read orders:3 --offset 41 --max 1 .*--source 'my prod'")
+        .contains(" --server ");
+  }
+
+  @Test
+  void unknownTrend_saysHowLongToSample() {
+    GroupLag.Builder group = stopped();
+    group.getSumBuilder().setHealth(LagHealth.LAG_HEALTH_MEASURING);
+    respond(group);
+
+    assertThat(run("lag", "billing")).isZero();
+    assertThat(out.toString()).containsPattern("sum .* measuring").contains("add --sample 2m");
+  }
+
+  @Test
   void missingReadAcl_namesTheAclAndShowsTimeLagAsLowerBound() {
     GroupLag.Builder group = stopped();
     group
@@ -129,13 +158,13 @@ class LagDetailsTest extends CommandFixture {
     assertThat(run("lag", "billing")).isZero();
     assertThat(out.toString())
         .containsPattern("secret .* 5 +unknown +unknown +unknown +behind")
-        .containsPattern("sum .* unknown +at least 900 ms +unknown .*1 unreadable")
+        .containsPattern("sum .* unknown +at least 900ms +unknown .*1 unreadable")
         .contains("grant Read on topic 'secret'")
         .doesNotContain("scan budget");
   }
 
   @ParameterizedTest
-  @CsvSource({"0, unknown", "900, at least 900 ms"})
+  @CsvSource({"0, unknown", "900, at least 900ms"})
   void nextUnreadRecordWithoutTimestamp_groupTimeLagIsNotShownAsExact(
       long otherMs, String expected) {
     GroupLag.Builder group = stopped();

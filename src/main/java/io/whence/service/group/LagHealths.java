@@ -1,0 +1,119 @@
+package io.whence.service.group;
+
+import static io.whence.v1.LagHealth.LAG_HEALTH_AHEAD_OF_END;
+import static io.whence.v1.LagHealth.LAG_HEALTH_BEHIND;
+import static io.whence.v1.LagHealth.LAG_HEALTH_CATCHING_UP;
+import static io.whence.v1.LagHealth.LAG_HEALTH_DATA_AT_RISK;
+import static io.whence.v1.LagHealth.LAG_HEALTH_FAILED;
+import static io.whence.v1.LagHealth.LAG_HEALTH_FALLING_BEHIND;
+import static io.whence.v1.LagHealth.LAG_HEALTH_HEALTHY;
+import static io.whence.v1.LagHealth.LAG_HEALTH_LOST_RECORDS;
+import static io.whence.v1.LagHealth.LAG_HEALTH_MEASURING;
+import static io.whence.v1.LagHealth.LAG_HEALTH_NO_COMMIT;
+import static io.whence.v1.LagHealth.LAG_HEALTH_STALE_TOPIC;
+import static io.whence.v1.LagHealth.LAG_HEALTH_STOPPED;
+import static io.whence.v1.LagHealth.LAG_HEALTH_STUCK;
+import static io.whence.v1.LagHealth.LAG_HEALTH_UNSPECIFIED;
+
+import io.whence.lag.LagForecast;
+import io.whence.v1.GroupKind;
+import io.whence.v1.GroupLag;
+import io.whence.v1.GroupState;
+import io.whence.v1.LagHealth;
+import io.whence.v1.LagSum;
+import io.whence.v1.LagTrend;
+import io.whence.v1.PartitionLag;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Derives the status that the CLI and the console show for a group and its partitions. */
+final class LagHealths {
+  /** The margin at which the alert WhenceGroupNearRetention fires. */
+  private static final long AT_RISK_MS = 6 * 3_600_000;
+
+  /** A group takes these from its own trend, because a single partition's may be noise. */
+  private static final Set<LagHealth> TRENDS =
+      EnumSet.of(
+          LAG_HEALTH_MEASURING,
+          LAG_HEALTH_CATCHING_UP,
+          LAG_HEALTH_BEHIND,
+          LAG_HEALTH_FALLING_BEHIND);
+
+  private LagHealths() {}
+
+  static void addTo(GroupLag.Builder group, long nowMs) {
+    LagHealth worst = LAG_HEALTH_UNSPECIFIED;
+    LagSum sum = group.getSum();
+    for (PartitionLag.Builder row : group.getPartitionsBuilderList()) {
+      LagHealth health = of(row, group, nowMs);
+      row.setHealth(health);
+      worst = worse(worst, TRENDS.contains(health) ? ofTrend(sum) : health);
+    }
+    if (sum.getTrend() == LagTrend.LAG_TREND_FALLING_BEHIND && worst != LAG_HEALTH_STOPPED) {
+      worst = worse(worst, LAG_HEALTH_FALLING_BEHIND);
+    }
+    group.getSumBuilder().setHealth(worst);
+  }
+
+  private static LagHealth worse(LagHealth a, LagHealth b) {
+    return a.getNumber() > b.getNumber() ? a : b;
+  }
+
+  private static LagHealth of(PartitionLag.Builder row, GroupLag.Builder group, long nowMs) {
+    return switch (row.getStatus()) {
+      case LAG_STATUS_CAUGHT_UP -> LAG_HEALTH_HEALTHY;
+      case LAG_STATUS_BEHIND -> ofUnread(row, group, nowMs);
+      case LAG_STATUS_BELOW_START -> LAG_HEALTH_LOST_RECORDS;
+      case LAG_STATUS_AHEAD_OF_END -> LAG_HEALTH_AHEAD_OF_END;
+      case LAG_STATUS_STALE_TOPIC -> LAG_HEALTH_STALE_TOPIC;
+      case LAG_STATUS_NO_OFFSET ->
+          row.getMemberId().isEmpty() || row.getBacklogOffsets() == 0
+              ? LAG_HEALTH_UNSPECIFIED
+              : LAG_HEALTH_NO_COMMIT;
+      case LAG_STATUS_FAILED ->
+          row.getError().containsMetadata("excluded") ? LAG_HEALTH_UNSPECIFIED : LAG_HEALTH_FAILED;
+      default -> LAG_HEALTH_UNSPECIFIED;
+    };
+  }
+
+  private static LagHealth ofUnread(PartitionLag.Builder row, GroupLag.Builder group, long nowMs) {
+    boolean keepsUp = row.hasCatchUpMs() && row.getCatchUpMs() == 0;
+    if (!keepsUp
+        && row.hasRetentionMarginMs()
+        && row.getRetentionMarginMs() < Math.min(AT_RISK_MS, row.getStalenessMs())) {
+      return LAG_HEALTH_DATA_AT_RISK;
+    }
+    boolean isRecent =
+        row.getNextUnread().hasTimestampMs()
+            && Math.abs(nowMs - row.getNextUnread().getTimestampMs())
+                < LagForecast.TOLERATED_LAG_MS;
+    LagHealth health = ofTrend(row.getTrend(), keepsUp, isRecent);
+    boolean isUnassigned =
+        group.hasMemberCount()
+            && row.getMemberId().isEmpty()
+            && (group.getMemberCount() == 0 || group.getState() == GroupState.GROUP_STATE_STABLE);
+    // Consumers that assign partitions themselves, as Flink does, commit without joining the group.
+    boolean mayBeRunning =
+        group.getKind() == GroupKind.GROUP_KIND_SIMPLE
+            && health != LAG_HEALTH_STUCK
+            && health != LAG_HEALTH_MEASURING;
+    return isUnassigned && !mayBeRunning ? LAG_HEALTH_STOPPED : health;
+  }
+
+  /** A stalled partition gives the group its own status, which may be stuck or stopped. */
+  private static LagHealth ofTrend(LagSum sum) {
+    return sum.getTrend() == LagTrend.LAG_TREND_STALLED
+        ? LAG_HEALTH_UNSPECIFIED
+        : ofTrend(sum.getTrend(), sum.hasCatchUpMs() && sum.getCatchUpMs() == 0, false);
+  }
+
+  private static LagHealth ofTrend(LagTrend trend, boolean keepsUp, boolean isRecent) {
+    return switch (trend) {
+      case LAG_TREND_STALLED -> LAG_HEALTH_STUCK;
+      case LAG_TREND_FALLING_BEHIND -> LAG_HEALTH_FALLING_BEHIND;
+      case LAG_TREND_CATCHING_UP -> LAG_HEALTH_CATCHING_UP;
+      case LAG_TREND_STEADY -> keepsUp ? LAG_HEALTH_HEALTHY : LAG_HEALTH_BEHIND;
+      default -> keepsUp || isRecent ? LAG_HEALTH_HEALTHY : LAG_HEALTH_MEASURING;
+    };
+  }
+}
