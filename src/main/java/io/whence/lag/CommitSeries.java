@@ -125,7 +125,7 @@ final class CommitSeries {
     double shrinkage = (double) (start.backlog - latest.backlog);
     // Estimate only once neither the timing of samples nor random arrivals can be off by a fifth.
     boolean isPrecise =
-        latest.backlog >= 10 * noise
+        latest.backlog >= 15 * noise
             && shrinkage >= Math.max(10 * noise, 20 * Math.sqrt(arrivalsPerMs * (double) windowMs));
     if (trend != LagTrend.CATCHING_UP || !isPrecise) {
       return LagForecast.of(trend, windowMs, -1);

@@ -50,7 +50,7 @@ final class CatchUpRun {
 
   /**
    * Creates a run in which the slowest group catches up after {@code seconds}. The estimate is
-   * taken after a third of that time.
+   * taken after a quarter of that time.
    */
   CatchUpRun(Admin admin, GroupOffsetsServiceBlockingStub whence, int seconds) {
     this.admin = admin;
@@ -71,7 +71,7 @@ final class CatchUpRun {
       produceUpTo(producer, backlog());
       long startMs = System.currentTimeMillis();
       tick(producer, 0);
-      while (System.currentTimeMillis() - startMs < seconds * 1000L / 3) {
+      while (System.currentTimeMillis() - startMs < seconds * 1000L / 4) {
         tick(producer, System.currentTimeMillis() - startMs);
         var unused = query(); // The server finds the commits in successive samples.
       }

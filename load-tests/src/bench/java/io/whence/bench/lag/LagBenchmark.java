@@ -170,7 +170,7 @@ public final class LagBenchmark implements Callable<Integer> {
       long wrong = PartitionCheck.countWrong(whence, kafka.workload());
       check(wrong == 0, "GetGroupLag equals brute force in every partition: " + wrong + " differ");
       Machine.progress("catch-up time");
-      new CatchUpRun(kafka.admin(), whence, 60).run(kafka.direct()).forEach(this::checkCatchUp);
+      new CatchUpRun(kafka.admin(), whence, 80).run(kafka.direct()).forEach(this::checkCatchUp);
     }
   }
 
