@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
@@ -20,7 +22,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 final class CallLoops implements AutoCloseable {
   private static final long PAUSE_MS = 200;
 
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final List<ExecutorService> threads = new ArrayList<>();
   private final List<Loop> loops = new ArrayList<>();
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private volatile boolean stopped;
@@ -39,17 +41,13 @@ final class CallLoops implements AutoCloseable {
       this.name = name;
     }
 
-    Void run(ThrowingCallable call) throws InterruptedException {
-      while (!stopped) {
-        try {
-          call.call();
-          onSuccess();
-        } catch (Throwable e) {
-          onFailure(e);
-        }
-        Thread.sleep(PAUSE_MS);
+    void callOnce(ThrowingCallable call) {
+      try {
+        call.call();
+        onSuccess();
+      } catch (Throwable e) {
+        onFailure(e);
       }
-      return null;
     }
 
     private synchronized void onSuccess() {
@@ -85,7 +83,11 @@ final class CallLoops implements AutoCloseable {
   void start(String name, ThrowingCallable call) {
     Loop loop = new Loop(name);
     loops.add(loop);
-    var unused = threads.submit(() -> loop.run(call));
+    ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    threads.add(thread);
+    var unused =
+        thread.scheduleWithFixedDelay(
+            () -> loop.callOnce(call), 0, PAUSE_MS, TimeUnit.MILLISECONDS);
   }
 
   /** Waits until every loop has completed a call that it began after this point. */
@@ -125,6 +127,6 @@ final class CallLoops implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
-    threads.shutdownNow();
+    threads.forEach(ExecutorService::shutdownNow);
   }
 }
