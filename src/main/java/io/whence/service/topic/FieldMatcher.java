@@ -88,7 +88,7 @@ final class FieldMatcher {
   /** Follows the path into the parser's current value, and leaves the parser at the value's end. */
   private Result search(JsonParser parser, JsonPointer path) throws IOException {
     if (path.matches()) {
-      boolean sameText = parser.hasToken(JsonToken.VALUE_STRING) && parser.getText().equals(text);
+      boolean sameText = parser.currentToken().isScalarValue() && parser.getText().equals(text);
       return sameText || consumeAndCompare(parser, json) ? Result.EQUAL : Result.DIFFERENT;
     }
     Result best = Result.ABSENT;

@@ -2,6 +2,7 @@ package io.whence.service.topic;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.google.gson.JsonElement;
 import java.io.IOException;
 import java.util.HashMap;
@@ -9,9 +10,12 @@ import java.util.Map;
 
 /** Parses and compares the JSON that export filters test. */
 final class JsonValues {
-  /** Field names come from records, so they are not interned. */
+  /** Field names come from records, so they are not interned. Python writes NaN and Infinity. */
   static final JsonFactory PARSERS =
-      JsonFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
+      JsonFactory.builder()
+          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+          .build();
 
   private JsonValues() {}
 

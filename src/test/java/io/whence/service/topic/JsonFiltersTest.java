@@ -19,6 +19,7 @@ class JsonFiltersTest {
   private static final String DOCUMENT =
       """
       {"id": 9007199254740993, "n": "42", "price": 1.50, "ok": true, "none": null, "": "",
+       "nan": NaN, "low": -Infinity,
        "a/b": {"~": "Z\\u00fcrich"}, "items": [{"sku": "x"}, {"sku": "y=z", "tags": [1, {}]}]}""";
 
   @ParameterizedTest
@@ -27,6 +28,7 @@ class JsonFiltersTest {
       textBlock =
           """
           {"status": "failed"}       | "status":"failed"   | true
+          {"a": NaN, "b": 1}         | "b":1               | true
           {"currency":"EUR"}         | "currency": "EUR"   | true
           {"currency":"EUR"}         | rency" : "EU        | true
           {"city": "Z\\u00FCrich"}   | Zürich              | true
@@ -109,6 +111,9 @@ class JsonFiltersTest {
           /n            | 42.0                          | DIFFERENT
           /price        | 15e-1                         | EQUAL
           /price        | 1e99999999999                 | DIFFERENT
+          /nan          | NaN                           | EQUAL
+          /nan          | 1                             | DIFFERENT
+          /low          | -Infinity                     | EQUAL
           /ok           | true                          | EQUAL
           /none         | null                          | EQUAL
           /none         | ''                            | DIFFERENT
