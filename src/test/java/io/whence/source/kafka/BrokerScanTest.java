@@ -15,6 +15,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.RecordScan;
 import io.whence.source.RecordScan.Chunk;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -153,6 +154,33 @@ class BrokerScanTest {
     failure(scan(10, 20, first.lastEpoch()), ErrorReason.OFFSET_OUT_OF_RANGE);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {6, 11})
+  void brokerThatCannotReportDivergence_isReadAndResumedWithoutTheEpoch(int fetchVersion) {
+    log.append(3);
+    cluster.broker(1).limitVersion(ApiKeys.FETCH, fetchVersion);
+    cluster
+        .broker(1)
+        .on(
+            ApiKeys.FETCH,
+            request -> {
+              FetchRequestData fetch = (FetchRequestData) request.body();
+              ByteBuffer bytes = log.read(fetch.topics().get(0).partitions().get(0).fetchOffset());
+              bytes.limit(MemoryRecords.readableRecords(bytes).firstBatchSize());
+              return response(
+                  fetch,
+                  new PartitionData()
+                      .setHighWatermark(3)
+                      .setRecords(MemoryRecords.readableRecords(bytes)));
+            });
+
+    assertThat(offsets(drain(scan(0, 3, -1)))).isEqualTo(range(0, 3));
+    assertThat(cluster.broker(1).requests(ApiKeys.FETCH))
+        .hasSize(3)
+        .allMatch(request -> request.version() == fetchVersion);
+    assertThat(offsets(drain(scan(1, 3, 0)))).isEqualTo(range(1, 3));
+  }
+
   @Test
   void rangeBeyondTheLogEnd_failsBeforeReturningRecords() {
     log.append(5);
@@ -257,7 +285,8 @@ class BrokerScanTest {
     if (data.records() == null) {
       data.setRecords(MemoryRecords.EMPTY);
     }
-    var topic = new FetchableTopicResponse().setTopicId(request.topics().get(0).topicId());
+    var topic =
+        new FetchableTopicResponse().setTopic("t").setTopicId(request.topics().get(0).topicId());
     return new FetchResponseData().setResponses(List.of(topic.setPartitions(List.of(data))));
   }
 

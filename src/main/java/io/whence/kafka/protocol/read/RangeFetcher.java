@@ -31,7 +31,9 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -41,10 +43,10 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches offset ranges over its own connections, on the caller's thread. Every Fetch request
- * carries the epoch of the last fetched batch, so the broker reports if its log has diverged from
- * the batches already returned (KIP-595). The fetcher holds at most two responses per broker. Not
- * thread-safe.
+ * Fetches offset ranges over its own connections, on the caller's thread. From version 12, a Fetch
+ * request carries the epoch of the last fetched batch, so the broker reports if its log has
+ * diverged from the batches already returned (KIP-595). The fetcher holds at most two responses per
+ * broker. Not thread-safe.
  */
 public final class RangeFetcher implements AutoCloseable {
   /** Limits the number of brokers, and therefore responses, that are in use at a time. */
@@ -229,7 +231,7 @@ public final class RangeFetcher implements AutoCloseable {
             send(
                 broker,
                 cursors,
-                requests.fetch(cursors, names),
+                requests.fetch(cursors, names, newestFetchVersion(client, broker)),
                 response -> onFetch(broker, cursors, names, response));
           } else {
             send(
@@ -239,6 +241,14 @@ public final class RangeFetcher implements AutoCloseable {
                 response -> onListOffsets(broker, doubted, response));
           }
         });
+  }
+
+  private static short newestFetchVersion(BrokerClient client, Node broker) {
+    return client
+        .versions(broker)
+        .map(versions -> versions.apiVersion(ApiKeys.FETCH))
+        .map(ApiVersion::maxVersion)
+        .orElse((short) 0);
   }
 
   /** Returns the broker to fetch from, if it is ready for a request. */

@@ -41,8 +41,15 @@ final class RangeRequests {
     rack = "";
   }
 
-  /** Builds a Fetch request, and adds the names of the topic IDs that it uses to the map. */
-  FetchRequest.Builder fetch(List<RangeCursor> cursors, Map<Uuid, String> topicNames) {
+  /**
+   * Builds a Fetch request, and adds the names of the topic IDs that it uses to the map.
+   *
+   * @param newestVersion the broker's newest Fetch version; before 12, the request cannot carry the
+   *     last fetched epoch
+   */
+  FetchRequest.Builder fetch(
+      List<RangeCursor> cursors, Map<Uuid, String> topicNames, short newestVersion) {
+    boolean reportsDivergence = newestVersion >= ProtocolVersions.FETCH_BY_NAME;
     Map<TopicPartition, FetchRequest.PartitionData> partitions = new LinkedHashMap<>();
     for (RangeCursor cursor : cursors) {
       Uuid id = metadata.topicIds().getOrDefault(cursor.partition.topic(), Uuid.ZERO_UUID);
@@ -55,7 +62,7 @@ final class RangeRequests {
               FetchRequest.INVALID_LOG_START_OFFSET,
               maxPartitionBytes,
               metadata.currentLeader(cursor.partition).epoch,
-              Optional.of(cursor.lastEpoch).filter(epoch -> epoch >= 0)));
+              Optional.of(cursor.lastEpoch).filter(epoch -> epoch >= 0 && reportsDivergence)));
     }
     short version =
         topicNames.containsKey(Uuid.ZERO_UUID)
