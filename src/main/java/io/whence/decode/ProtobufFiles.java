@@ -2,6 +2,7 @@ package io.whence.decode;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Api;
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -104,7 +105,24 @@ final class ProtobufFiles {
     for (String imported : file.getDependencyList()) {
       buildReference(imported);
     }
+    checkScope(file.getPackage(), file.getMessageTypeList());
+    for (var service : file.getServiceList()) {
+      checkScope(file.getPackage() + "." + service.getName(), List.of());
+    }
     return link(file, compiled);
+  }
+
+  /** Every descriptor stores its full name, so a long scope would multiply the schema's size. */
+  private static void checkScope(String scope, List<DescriptorProto> messages) throws IOException {
+    SchemaText.checkName(scope);
+    for (DescriptorProto message : messages) {
+      checkScope(scope + "." + message.getName(), message.getNestedTypeList());
+    }
+  }
+
+  /** Returns the most oneofs of any message type. Each proto3 optional field counts as one. */
+  int maxOneofs() {
+    return messages.values().stream().mapToInt(type -> type.getOneofs().size()).max().orElse(0);
   }
 
   /**

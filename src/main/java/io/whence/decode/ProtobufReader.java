@@ -25,17 +25,31 @@ import java.util.Optional;
  * characters in the output. Immutable.
  */
 final class ProtobufReader implements PayloadReader {
-  /**
-   * Limits the payload size, because a parsed message can need 75 times the payload's size on the
-   * heap.
-   */
+  /** A parsed message can need this many times the payload's size on the heap. */
+  private static final int EXPANSION = 75;
+
   private static final long MAX_PAYLOAD_BYTES =
       Math.max(1 << 20, Runtime.getRuntime().maxMemory() >> 8);
 
   private final ProtobufFiles files;
+  private final long maxPayloadBytes;
 
   ProtobufReader(ProtobufFiles files) {
+    this(files, MAX_PAYLOAD_BYTES);
+  }
+
+  private ProtobufReader(ProtobufFiles files, long maxPayloadBytes) {
     this.files = files;
+    this.maxPayloadBytes = maxPayloadBytes;
+  }
+
+  /**
+   * Lowers the payload limit for a schema from a request. A nested message of two bytes takes four
+   * bytes of heap for each oneof of its type.
+   */
+  ProtobufReader forUntrustedSchema() {
+    return new ProtobufReader(
+        files, MAX_PAYLOAD_BYTES * EXPANSION / (EXPANSION + 2L * files.maxOneofs()));
   }
 
   ProtobufFiles files() {
@@ -45,9 +59,9 @@ final class ProtobufReader implements PayloadReader {
   @Override
   public void read(FramedPayload frame, JsonGenerator json, boolean tagUnions) throws IOException {
     Descriptor type = frame.readMessageType(files);
-    if (frame.payloadLength() > MAX_PAYLOAD_BYTES) {
+    if (frame.payloadLength() > maxPayloadBytes) {
       throw new IOException(
-          "the payload exceeds " + MAX_PAYLOAD_BYTES + " bytes; increase the heap (-Xmx)");
+          "the payload exceeds " + maxPayloadBytes + " bytes; increase the heap (-Xmx)");
     }
     CodedInputStream input =
         CodedInputStream.newInstance(frame.data(), frame.payloadOffset(), frame.payloadLength());

@@ -21,6 +21,7 @@ public record SchemaText(String type, String text, Map<String, String> reference
   static final String PROTOBUF = "PROTOBUF";
   static final String JSON = "JSON";
 
+  private static final int MAX_NAME_CHARS = 255;
   private static final int MAX_ERROR_CHARS = 400;
   private static final Pattern LEADING_COMMENT = Pattern.compile("(?s)\\s+|//[^\\n]*|/\\*.*?\\*/");
   private static final Pattern AVRO_CONTAINER = Pattern.compile("\"(fields|symbols)\"\\s*:\\s*\\[");
@@ -51,6 +52,12 @@ public record SchemaText(String type, String text, Map<String, String> reference
         new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
     references.values().forEach(parser::parse);
     return parser.parse(text);
+  }
+
+  static void checkName(String name) throws IOException {
+    if (name.length() > MAX_NAME_CHARS) {
+      throw new IOException("a type's full name exceeds " + MAX_NAME_CHARS + " characters");
+    }
   }
 
   ProtobufFiles protobuf() throws IOException {

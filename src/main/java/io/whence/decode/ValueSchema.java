@@ -1,5 +1,9 @@
 package io.whence.decode;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +49,32 @@ public final class ValueSchema {
     } else if (type.equals(SchemaText.AVRO) && !messageType.isEmpty()) {
       throw new IOException("only Protobuf has message types, and this is Avro; omit the type");
     }
+    if (type.equals(SchemaText.AVRO)) {
+      checkAvroNames(text);
+      for (String imported : imports.values()) {
+        checkAvroNames(imported);
+      }
+    }
     PayloadReader reader = new SchemaText(type, text, imports).reader();
-    return new ValueSchema(
-        reader,
-        reader instanceof ProtobufReader protobuf
-            ? protobuf.files().select(messageType).getFullName()
-            : "");
+    return reader instanceof ProtobufReader protobuf
+        ? new ValueSchema(
+            protobuf.forUntrustedSchema(), protobuf.files().select(messageType).getFullName())
+        : new ValueSchema(reader, "");
+  }
+
+  /** Avro copies a namespace into every name, so a long one would multiply the schema's size. */
+  private static void checkAvroNames(String text) throws IOException {
+    try (JsonParser json =
+        new JsonFactory().createParser(text).enable(JsonParser.Feature.ALLOW_COMMENTS)) {
+      for (JsonToken token; (token = json.nextToken()) != null; ) {
+        if (token == JsonToken.VALUE_STRING
+            && ("name".equals(json.currentName()) || "namespace".equals(json.currentName()))) {
+          SchemaText.checkName(json.getText());
+        }
+      }
+    } catch (JsonProcessingException e) {
+      // Avro's parser reports the syntax error.
+    }
   }
 
   /** Returns the paths that .proto text imports. Returns none if the text is anything else. */

@@ -3,6 +3,7 @@ package io.whence.decode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -179,5 +180,21 @@ class ValueSchemaTest {
     return decoded.json() == null
         ? decoded.error()
         : new String(decoded.json(), UTF_8).replace('"', '\'');
+  }
+
+  @Test
+  void longScopeThatWouldMultiplyTheSchemasSize_isRejected() {
+    String scope = "n".repeat(250_000);
+    for (String text :
+        List.of(
+            "syntax = \"proto3\"; package " + scope + "; message M { int32 a = 1; }",
+            "syntax = \"proto3\"; message " + scope + " { int32 a = 1; }",
+            "{\"type\": \"record\", \"name\": \"R\", \"namespace\": \""
+                + scope
+                + "\", \"fields\": []}")) {
+      assertThatThrownBy(() -> ValueSchema.parse(text, Map.of(), ""))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("exceeds 255 characters");
+    }
   }
 }
