@@ -132,7 +132,8 @@ class LayerRules {
 
   /** Pure functions that the CLI runs itself, to encode edited records and check local files. */
   private static final String CLIENT_SIDE =
-      "decode[.](DocumentNode|EncodingException|RecordEncoder|SchemaText|ValueSchema)\\b|model[.]LogStartSample";
+      "decode[.](DocumentNode|EncodingException|RecordEncoder|SchemaText|ValueSchema)\\b"
+          + "|record[.]SourceRecord.Header|model[.]LogStartSample";
 
   @ArchTest
   static final ArchRule commands_reachTheServiceOnlyThroughTheApi =

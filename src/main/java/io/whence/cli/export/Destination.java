@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topic that the replay command copies records to. Validates each record against the topic's
@@ -51,6 +52,7 @@ final class Destination implements AutoCloseable {
   private final HeaderFilter headerFilter;
   private final AtomicBoolean reportedQuota = new AtomicBoolean();
   private KeyPlacement placement;
+  private @Nullable KeySample sample;
   private boolean warnedOfMisplacedKey;
   private long retentionMs;
   private boolean warnedOfMissingTimestamp;
@@ -152,12 +154,19 @@ final class Destination implements AutoCloseable {
 
   /** Samples the topic's keys for a new replay, to place its keys or to find misplaced ones. */
   void sampleKeys() throws IOException {
-    KeySample sample =
-        topic.getPartitionCount() == 1 ? new KeySample(1) : KeySample.take(partitions, this::read);
+    KeySample keys = topic.getPartitionCount() == 1 ? new KeySample(1) : sample();
     placement =
         partitionsByKey()
-            ? KeyPlacement.choose(topic, sample, options.partitioner, this::warn)
-            : KeyPlacement.observed(topic, sample);
+            ? KeyPlacement.choose(topic, keys, options.partitioner, this::warn)
+            : KeyPlacement.observed(topic, keys);
+  }
+
+  /** Returns the topic's recent records, which are read once. */
+  KeySample sample() {
+    if (sample == null) {
+      sample = KeySample.take(partitions, this::read);
+    }
+    return sample;
   }
 
   private ReadResponse read(ReadRequest.Builder request) {

@@ -7,7 +7,6 @@ import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.Plurals;
 import io.whence.v1.ExportRange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -103,6 +102,7 @@ final class FileInput implements ReplayInput {
     ReplayFile file = parse();
     Set<String> topics = new HashSet<>();
     Set<Map.Entry<String, Integer>> partitions = new HashSet<>();
+    ValueFormCheck forms = new ValueFormCheck(destination::sample);
     long count = 0;
     for (Optional<ReplayRecord> record = file.next();
         record.isPresent();
@@ -113,12 +113,13 @@ final class FileInput implements ReplayInput {
         comparePartitionCount(file.topic(), destination);
       }
       partitions.add(Map.entry(file.topic(), record.get().partition()));
+      forms.add(record.get(), file.topic(), encoder.lastValueForm());
       destination.check(record.get());
     }
     if (count == 0) {
       output.warn(name + " has no records");
     }
-    reportEncodings();
+    forms.report(output);
     ExportRange allRecords = ExportRange.newBuilder().setEndOffset(count).build();
     ReplayState state =
         new ReplayState(identity, 0, Long.MAX_VALUE, count == 0 ? List.of() : List.of(allRecords));
@@ -126,22 +127,6 @@ final class FileInput implements ReplayInput {
       state.markMerged();
     }
     return state;
-  }
-
-  /** Lets the user notice a schema ID that was removed by mistake while editing. */
-  private void reportEncodings() {
-    if (encoder.encodedCount() > 0) {
-      output.line(
-          "Encoded "
-              + Plurals.count(encoder.encodedCount(), "value")
-              + " with the original schema.");
-    }
-    if (encoder.plainJsonCount() > 0) {
-      output.line(
-          "Formatted "
-              + Plurals.count(encoder.plainJsonCount(), "value")
-              + " without a schema ID as JSON text.");
-    }
   }
 
   /**

@@ -56,6 +56,11 @@ final class FramingFields {
         || has(headers, "apicurio." + name + ".contentId");
   }
 
+  /** Returns whether a nonempty key or value has a schema header, or begins like a schema ID. */
+  static boolean isFramed(String name, ByteString data, List<RecordHeader> headers) {
+    return hasSchemaHeader(name, headers) || (data.size() > Integer.BYTES && data.byteAt(0) == 0);
+  }
+
   /** Returns whether a header describes how the key or value is encoded. */
   static boolean isFraming(RecordHeader header) {
     return header.hasValue() && FRAMING_HEADER.matcher(header.getKey()).matches();

@@ -34,6 +34,7 @@ final class KeySample {
 
   private final int partitionCount;
   private final Map<ByteString, Set<Integer>> partitionsByKey = new HashMap<>();
+  private final Map<String, Boolean> allFramed = new HashMap<>();
   private int reads;
   private int ownRecords;
   private long bytes;
@@ -88,7 +89,7 @@ final class KeySample {
       bytes += response.getSerializedSize();
       List<ReadRecord> own =
           response.getRecordsList().stream().filter(record -> !isCopy(record)).toList();
-      own.forEach(record -> add(record.getKey(), partition.getPartition()));
+      own.forEach(record -> add(record, partition.getPartition()));
       if (2 * own.size() > response.getRecordsCount()) {
         return;
       }
@@ -105,11 +106,26 @@ final class KeySample {
         .anyMatch(header -> header.getKey().equals(ReplayRecord.ORIGIN_HEADER));
   }
 
-  private void add(ByteString key, int partition) {
+  private void add(ReadRecord record, int partition) {
     ownRecords++;
+    addFraming("key", record.getKey(), record);
+    addFraming("value", record.getValue(), record);
+    ByteString key = record.getKey();
     if (!key.isEmpty()) {
       partitionsByKey.computeIfAbsent(key, unused -> new HashSet<>()).add(partition);
     }
+  }
+
+  private void addFraming(String name, ByteString data, ReadRecord record) {
+    if (!data.isEmpty()) {
+      allFramed.merge(
+          name, FramingFields.isFramed(name, data, record.getHeadersList()), Boolean::logicalAnd);
+    }
+  }
+
+  /** Returns whether every sampled "key" or "value" seems to have a schema ID, and there is one. */
+  boolean hasSchemas(String name) {
+    return allFramed.getOrDefault(name, false);
   }
 
   /** Returns the number of distinct keys. */

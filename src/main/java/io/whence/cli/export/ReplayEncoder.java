@@ -1,6 +1,7 @@
 package io.whence.cli.export;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import io.whence.cli.export.ExportedData.InvalidException;
 import io.whence.decode.EncodingException;
@@ -28,8 +29,18 @@ final class ReplayEncoder {
   private final Function<GetSchemaRequest, GetSchemaResponse> registry;
   private final boolean trustNumbers;
   private final Map<GetSchemaRequest, Schema> schemas = new HashMap<>();
-  private long encodedCount;
-  private long plainJsonCount;
+
+  private ValueForm lastValueForm = ValueForm.BYTES;
+
+  /** How a file gives a value. */
+  enum ValueForm {
+    /** Null, a string or base64, as an export prints a value without a schema. */
+    BYTES,
+    /** An object such as {@code {"uuid":"..."}}, which is taken for bytes but may be a document. */
+    TYPED_BYTES,
+    PLAIN_DOCUMENT,
+    SCHEMA_DOCUMENT
+  }
 
   private record Schema(int id, String guid, RecordEncoder encoder) {}
 
@@ -39,14 +50,8 @@ final class ReplayEncoder {
     this.trustNumbers = trustNumbers;
   }
 
-  /** Returns the number of values that were encoded with a schema so far. */
-  long encodedCount() {
-    return encodedCount;
-  }
-
-  /** Returns the number of values without a schema that were converted to JSON text so far. */
-  long plainJsonCount() {
-    return plainJsonCount;
+  ValueForm lastValueForm() {
+    return lastValueForm;
   }
 
   /**
@@ -57,12 +62,15 @@ final class ReplayEncoder {
    */
   Optional<ByteString> encode(ExportedData data, String topic, RecordDataOrBuilder record) {
     JsonElement json = data.json;
+    if (!data.isKey()) {
+      lastValueForm = formOf(data);
+    }
     if (json == null) {
       return Optional.empty();
     } else if (data.failedToDecode) {
       if (ExportedData.isDocument(json)) {
         throw new InvalidException(
-            "the %1$s could not be decoded, so it must stay bytes; to encode a new document, remove \"%1$sError\""
+            "the %1$s could not be decoded, so it must stay bytes; restore the exported %1$s, or leave the record out"
                 .formatted(data.name));
       }
       return ExportedData.bytes(data.name, json);
@@ -78,10 +86,22 @@ final class ReplayEncoder {
               .formatted(data.name));
     } else if (isDocument && !data.isKey()) {
       // A key must be text, because formatting it could change its bytes, and so its partition.
-      plainJsonCount++;
       return Optional.of(ByteString.copyFromUtf8(data.document(json, trustNumbers).compactJson()));
     }
     return ExportedData.bytes(data.name, json);
+  }
+
+  private static ValueForm formOf(ExportedData data) {
+    if (data.json == null || data.failedToDecode) {
+      return ValueForm.BYTES;
+    } else if (data.hasSchemaId()) {
+      return ValueForm.SCHEMA_DOCUMENT;
+    } else if (ExportedData.isDocument(data.json)) {
+      return ValueForm.PLAIN_DOCUMENT;
+    }
+    return data.json instanceof JsonObject object && !object.has("base64")
+        ? ValueForm.TYPED_BYTES
+        : ValueForm.BYTES;
   }
 
   private ByteString withSchema(
@@ -107,7 +127,6 @@ final class ReplayEncoder {
           "the schema ID of the %1$s differs from the one in \"%1$sPrefix\" or the headers; restore the exported fields"
               .formatted(data.name));
     }
-    encodedCount += data.isKey() ? 0 : 1;
     try {
       return ByteString.copyFrom(
           schema

@@ -60,7 +60,7 @@ class ReplayFileTest {
           {"value":{"id":1234567890123456800}}   | .value.id: 1234567890123456800 may have been rounded
           {"value":[1e+18]}                      | .value[0]: 1e+18 may have been rounded
           {"value":{"a":"\\ud800"}}              | surrogate
-          {"value":{"a":1},"valueError":"x"}     | remove "valueError"
+          {"value":{"a":1},"valueError":"x"}     | restore the exported value
           {"value":{"a":1},"valuePrefix":""}     | has no "valueSchemaId"
           {"value":{},"headers":[{"key":"__value_schema_id","value":"x"}]} | has no "valueSchemaId"
           {"value":{},"valueSchemaGuid":"g"}     | header with the schema ID of the value is missing
