@@ -165,7 +165,10 @@ final class WatchSession {
         + TimeDisplay.formatSignedDuration(answer.getDistanceMs())
         + ")"
         + (answer.getFutureTimestamp() ? ", future" : "")
-        + (answer.getStartCut() ? ", older records deleted" : "");
+        + (answer.getStartCut() ? ", older records deleted" : "")
+        + (answer.getUntimedCount() > 0
+            ? ", " + Plurals.count(answer.getUntimedCount(), "record") + " without a time"
+            : "");
   }
 
   private void onProgress(WatchTimestampResponse event) {

@@ -33,6 +33,9 @@ public final class DeletionTracker {
   private LogStartSample sample = new LogStartSample();
   private long sampledEnd;
 
+  /** Whether a read has failed since the first offset last changed. */
+  private boolean hasFailed;
+
   /** The first offset when {@code stored} and {@code sample} were started; -1 if outdated. */
   private long firstOffset = -1;
 
@@ -59,16 +62,18 @@ public final class DeletionTracker {
       if (firstOffset != log.firstOffset() || !Objects.equals(prefix, log.unreplicatedPrefix())) {
         restart(log);
       }
-      return log.with(new DeletedRecords(maxDeletedMs(log), stored.withoutTimestampCount()));
+      if (!hasFailed) {
+        return log.with(new DeletedRecords(maxDeletedMs(log), stored.withoutTimestampCount()));
+      }
     } catch (WhenceException e) {
       // The lookups that need the unreadable records report the failure.
-      sample = new LogStartSample();
-      sampledEnd = Long.MAX_VALUE;
-      return log.with(DeletedRecords.UNKNOWN);
+      hasFailed = true;
     }
+    return log.with(DeletedRecords.UNKNOWN);
   }
 
   private void restart(LogSnapshot log) {
+    hasFailed = false;
     firstOffset = log.firstOffset();
     logStartOffset = log.logStartOffset();
     sample = new LogStartSample();
@@ -77,7 +82,6 @@ public final class DeletionTracker {
     if (prefix != null) {
       sample.addUnread(firstOffset - logStartOffset, prefix.timestampBoundMs() - 1);
     }
-    stored = TimestampHealth.NONE;
     stored = RangeStatistics.of(log, 0, firstOffset, Cancellation.NONE);
     maxSeenMs = Math.max(maxSeenMs, Math.max(removed.maxMs(), stored.maxMs()));
   }
@@ -118,8 +122,7 @@ public final class DeletionTracker {
 
   /** The sample extends to the first record with a timestamp, however far away that is. */
   private boolean needsRecordAt(long offset) {
-    return offset < Long.MAX_VALUE
-        && (offset - logStartOffset < LogStartSample.OFFSETS || sample.isEmpty());
+    return offset - logStartOffset < LogStartSample.OFFSETS || sample.isEmpty();
   }
 
   private void sampleTimeline(SegmentTimeline timeline, long end) {

@@ -34,10 +34,11 @@ public final class LogStartSample {
   private long maxMs = -1;
   private long disorderMs;
   private long afterJumpMs = -1;
+  private boolean isPartial;
 
   /** Adds the next record in offset order. A negative timestamp is ignored. */
   public void add(long timestampMs) {
-    if (timestampMs < 0) {
+    if (timestampMs < 0 || isPartial) {
       return;
     }
     if (count++ == 0) {
@@ -59,6 +60,11 @@ public final class LogStartSample {
     firstMs = offsetCount > 1 ? -1 : firstMs;
   }
 
+  /** Ends the sample early because the next records cannot be read. Later ones are ignored. */
+  public void stopEarly() {
+    isPartial = true;
+  }
+
   public boolean isEmpty() {
     return count == 0;
   }
@@ -71,23 +77,24 @@ public final class LogStartSample {
     copy.maxMs = maxMs;
     copy.disorderMs = disorderMs;
     copy.afterJumpMs = afterJumpMs;
+    copy.isPartial = isPartial;
     return copy;
   }
 
   /**
-   * Returns the estimate. In a log of at least {@link #OFFSETS} offsets, it never exceeds the
-   * sample's largest timestamp, so a search that ends beyond the sample need not read it.
+   * Returns the estimate. That of a full sample never exceeds its largest timestamp, so a search
+   * that ends beyond the sample need not read it.
    *
    * @param logOffsets the number of offsets that remain in the log
    */
   public long maxDeletedMs(long logOffsets) {
-    boolean isWholeLog = logOffsets < OFFSETS;
-    if (count == 0 || (isWholeLog && count < MIN_RECORDS && firstMs >= 0)) {
+    boolean isShort = isPartial || logOffsets < OFFSETS;
+    if (count == 0 || (isShort && count < MIN_RECORDS && firstMs >= 0)) {
       return UNBOUNDED;
     }
     long disorderBoundMs =
         disorderMs > (Long.MAX_VALUE - minMs) / 2 ? UNBOUNDED : minMs + 2 * disorderMs;
     long estimateMs = Math.max(afterJumpMs, disorderBoundMs);
-    return isWholeLog ? estimateMs : Math.min(estimateMs, maxMs);
+    return isShort ? estimateMs : Math.min(estimateMs, maxMs);
   }
 }

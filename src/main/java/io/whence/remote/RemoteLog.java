@@ -158,11 +158,18 @@ public final class RemoteLog {
     return scan;
   }
 
-  /** Scans the offsets of a {@link LogStartSample}. */
+  /** Scans the offsets of a {@link LogStartSample}, as far as it can without using the budget. */
   Scan scanLogStart() {
     long start = bounds().logStartOffset();
     minFetchBytes = Math.max(minFetchBytes, SAMPLE_FETCH_BYTES);
-    return scan(Scan.Purpose.PROBE, start, start + LogStartSample.OFFSETS, TimeFilter.ANY);
+    long end = start + LogStartSample.OFFSETS;
+    // The horizon stops nothing, but distinguishes this scan from a probe of the same offsets.
+    Scan.Horizon horizon = new Scan.Horizon(Long.MAX_VALUE, end);
+    scans
+        .computeIfAbsent(
+            spec(Scan.Purpose.PROBE, start, end, TimeFilter.ANY, horizon), this::startScan)
+        .forbidBudget();
+    return scan(Scan.Purpose.PROBE, start, end, TimeFilter.ANY, horizon);
   }
 
   /**

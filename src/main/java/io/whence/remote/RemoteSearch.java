@@ -206,17 +206,22 @@ public final class RemoteSearch {
     return Math.max(largestSoFarMs, summarize(lowerBoundAfter(largestSoFarMs), end()).maxMs());
   }
 
-  /** Samples the oldest records. Returns empty if the scan stops early or the leader fails. */
-  public Optional<LogStartSample> sampleLogStart() {
+  /** Samples the oldest records. The sample stops early if they are large or the leader fails. */
+  public LogStartSample sampleLogStart() {
+    LogStartSample sample = new LogStartSample();
     try {
       Scan scan = log.scanLogStart();
-      return scan.isComplete() ? Optional.of(scan.sample().copy()) : Optional.empty();
-    } catch (WhenceException e) {
-      if (isUnavailable(e)) {
-        return Optional.empty();
+      sample = scan.sample().copy();
+      if (scan.isComplete()) {
+        return sample;
       }
-      throw e;
+    } catch (WhenceException e) {
+      if (!isUnavailable(e)) {
+        throw e;
+      }
     }
+    sample.stopEarly();
+    return sample;
   }
 
   /** Summarizes {@code [from, to)}, or fails if the scan stops early. */

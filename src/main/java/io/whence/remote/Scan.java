@@ -22,6 +22,7 @@ final class Scan {
   private long position;
   private int fetchCount;
   private boolean reachedHorizon;
+  private boolean mayUseBudget = true;
   private @Nullable String stopReason;
 
   /**
@@ -100,7 +101,10 @@ final class Scan {
   }
 
   boolean isPending() {
-    return !isComplete() && !reachedHorizon && stopReason == null;
+    return !isComplete()
+        && !reachedHorizon
+        && stopReason == null
+        && (mayUseBudget || isExemptFromBudget());
   }
 
   boolean isProbe() {
@@ -113,6 +117,11 @@ final class Scan {
 
   @Nullable String stopReason() {
     return stopReason;
+  }
+
+  /** Ends this probe after the fetches that are exempt from the budget. */
+  void forbidBudget() {
+    mayUseBudget = false;
   }
 
   void stop(String reason) {

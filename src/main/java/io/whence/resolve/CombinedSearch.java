@@ -103,10 +103,7 @@ final class CombinedSearch implements RecordSearch {
     if (match - start >= LogStartSample.OFFSETS) {
       return false;
     }
-    LogStartSample sample = prefixSearch.sampleLogStart().orElse(null);
-    if (sample == null) {
-      return true;
-    }
+    LogStartSample sample = prefixSearch.sampleLogStart();
     if (replica != null) {
       replica.sample(start + LogStartSample.OFFSETS, sample);
     }

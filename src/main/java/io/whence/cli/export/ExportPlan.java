@@ -159,6 +159,9 @@ final class ExportPlan {
    * can only report whether any were deleted, so this method samples the oldest remaining records.
    */
   void sampleEventTimes(EventTimeReader reader) throws IOException, InterruptedException {
+    if (fromMs <= 0 || partitionsWithDeletedRecords.isEmpty()) {
+      return; // No sample could clear a warning.
+    }
     Map<ExportRange, LogStartSample> samples = new HashMap<>();
     List<ExportRange> oldest = new ArrayList<>();
     for (ExportRange partition : partitionsWithDeletedRecords) {
@@ -187,6 +190,10 @@ final class ExportPlan {
    * partition, to {@code end} (exclusive).
    */
   void trimRanges(ToLongFunction<ExportRange> start, long end) {
+    partitionsWithDeletedRecords.removeIf(
+        partition ->
+            start.applyAsLong(partition)
+                >= Objects.requireNonNull(logBounds.get(partition)).getLogStartOffset());
     for (List<ExportRange> list :
         List.of(unsearchedBefore, ranges, unsearchedAfter, unstableRanges, skippedRanges)) {
       List<ExportRange> unclipped = List.copyOf(list);

@@ -85,7 +85,7 @@ final class SearchResults {
     SearchResult.Builder result =
         SearchResult.newBuilder()
             .setUnindexedBuckets(modelResult.unindexedBuckets())
-            .setStartCut(modelResult.affectedByDeletion());
+            .setHistogramStartCut(modelResult.affectedByDeletion());
     Arrays.stream(modelResult.counts()).forEach(result::addCounts);
     Optional.ofNullable(modelResult.unindexedRange())
         .map(Protos::range)
@@ -145,12 +145,17 @@ final class SearchResults {
   static Histogram histogram(SearchResult result, LogBounds bounds) {
     long[] counts = new long[result.getCountsCount()];
     Arrays.setAll(counts, result::getCounts);
+    // An older node does not set the flag, so an empty first bucket is the only hint.
+    boolean affectedByDeletion =
+        result.hasHistogramStartCut()
+            ? result.getHistogramStartCut()
+            : bounds.logStartOffset() > 0 && counts.length > 0 && counts[0] == 0;
     return new Histogram(
         counts,
         result.getUnindexedBuckets(),
         range(result),
         bounds,
-        result.getStartCut(),
+        affectedByDeletion,
         Origin.PEER);
   }
 

@@ -1,11 +1,13 @@
 package io.whence.cli.export;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.whence.v1.ExportRange;
 import io.whence.v1.LogBounds;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.WindowAnswer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,5 +36,17 @@ class ExportPlanTest {
         });
 
     assertThat(plan.partitionsAffectedByRetention(0).isEmpty()).isEqualTo(!warns);
+  }
+
+  @Test
+  void exportStartsAtTheLogStartOffset_samplesNothing() throws Exception {
+    ExportPlan plan = new ExportPlan(60, 65, false);
+    LogBounds bounds = LogBounds.newBuilder().setLogStartOffset(1).setEndOffset(5).build();
+    plan.add(PARTITION, WindowAnswer.newBuilder().setBounds(bounds).setStartCut(true).build(), 5);
+    plan.trimRanges(partition -> 1, Long.MAX_VALUE);
+
+    plan.sampleEventTimes((ranges, sink) -> fail("sampled %s", ranges));
+
+    assertThat(plan.partitionsAffectedByRetention(1).isEmpty()).isTrue();
   }
 }

@@ -3,6 +3,8 @@ package io.whence.log.follower;
 import static io.whence.model.IsolationLevel.READ_UNCOMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.log.AbortedTransactions;
+import io.whence.log.DeletionTracker;
 import io.whence.log.LogSnapshot;
 import io.whence.log.RangeStatistics;
 import io.whence.log.TestLogs;
@@ -34,6 +36,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -155,6 +158,47 @@ class DeletionWarningsTest {
 
     assertThat(isFlagged(remote(brokers), window(2_000, 2_001))).isFalse();
     assertThat(isFlagged(remote(brokers), window(500, 501))).as("without a sample").isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "100000000"})
+  void largeOrderedRecords_areSampledInPartAndWithoutTheBudget(long budget) {
+    List<byte[]> batches = new ArrayList<>();
+    for (int offset = 0; offset < 900; offset++) {
+      SourceRecord record =
+          new SourceRecord(BASE_MS + offset * MINUTE, null, new byte[4_000], List.of());
+      batches.add(BatchBuilder.batch(offset).record(record).build());
+    }
+    FakeBrokers brokers = new FakeBrokers(List.of(batches), 10);
+    Position position = new Position.AtOrAfter(BASE_MS + 890 * MINUTE);
+
+    boolean isFlagged =
+        ViewOracle.run(
+                new UnindexedSource(brokers, 1, null),
+                List.of(Follower.PARTITION),
+                READ_UNCOMMITTED,
+                new ScanLimits(OptionalLong.of(budget), true, null),
+                view -> view.resolve(position).value().affectedByDeletion())
+            .apply(Follower.PARTITION);
+
+    assertThat(isFlagged).isFalse();
+    assertThat(brokers.fetchedBytes).isLessThan(1 << 20);
+  }
+
+  @Test
+  void deletedRecordsAreUnreadable_everyLaterSnapshotIsFlagged() throws IOException {
+    Path directory = directory();
+    try (TestLogs.Loaded loaded =
+        new WrittenLog(directory).segment(0, batches(log("90 1 2 3 4", 0), 0)).load()) {
+      Path file = loaded.log().segment(0).file().path();
+      Files.write(file, new byte[(int) Files.size(file)]);
+      LogSnapshot log =
+          new LogSnapshot(loaded.log().views(), 1, 5, AbortedTransactions.NONE, List.of());
+      DeletionTracker tracker = new DeletionTracker();
+
+      assertThat(tracker.annotate(log).mayHaveDeletedAtOrAfter(BASE_MS + 90 * MINUTE)).isTrue();
+      assertThat(tracker.annotate(log).mayHaveDeletedAtOrAfter(BASE_MS + 90 * MINUTE)).isTrue();
+    }
   }
 
   private static TrimmedLog log(String minutes, int logStart) {
