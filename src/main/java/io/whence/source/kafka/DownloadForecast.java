@@ -119,7 +119,7 @@ final class DownloadForecast {
             ? "To stop indexing a topic, run whence index drop TOPIC"
             : "To index only the topics that are queried, restart with -Dwhence.kafka."
                 + source
-                + ".start=on-demand; for single admin, use the CLI with --bootstrap-server";
+                + ".start=on-demand; for single queries, use the CLI with --bootstrap-server";
     return Optional.of("needs to download " + size + " from Kafka for its index. " + alternative);
   }
 
