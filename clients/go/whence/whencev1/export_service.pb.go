@@ -40,7 +40,8 @@ type ExportRecordsRequest struct {
 	// string or number, or a JSON document with the same fields and values.
 	Key []byte `protobuf:"bytes,6,opt,name=key,proto3,oneof" json:"key,omitempty"`
 	// Selects records whose value contains these bytes, at most 1,024. With decode, searches the
-	// JSON of the values that have one.
+	// JSON of the values that have one. In a JSON value, the search also ignores whitespace between
+	// tokens and how characters are escaped.
 	Contains []byte `protobuf:"bytes,7,opt,name=contains,proto3,oneof" json:"contains,omitempty"`
 	// The maximum number of records to return, at least 1. Unset: no limit.
 	Limit *int64 `protobuf:"varint,8,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
@@ -51,14 +52,19 @@ type ExportRecordsRequest struct {
 	// With decode, leaves the keys undecoded, for binary keys that could resemble a schema ID.
 	KeepRawKeys bool `protobuf:"varint,10,opt,name=keep_raw_keys,json=keepRawKeys,proto3" json:"keep_raw_keys,omitempty"`
 	// Selects records that have all of these headers, at most 16. An entry without a value matches any
-	// value.
+	// value. Spring Kafka's binary integer headers also match their decimal digits.
 	Headers []*RecordHeader `protobuf:"bytes,11,rep,name=headers,proto3" json:"headers,omitempty"`
 	// The field that holds each record's event time, in the syntax of ReadRequest.event_time. from_ms
 	// and to_ms then select by that time, and the records have both times. Default: the source's event
 	// time, if it has one.
-	EventTime     string `protobuf:"bytes,12,opt,name=event_time,json=eventTime,proto3" json:"event_time,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	EventTime string `protobuf:"bytes,12,opt,name=event_time,json=eventTime,proto3" json:"event_time,omitempty"`
+	// Selects records whose value is JSON and has all of these fields, at most 16. With decode, uses
+	// the JSON of the values that have one.
+	Where []*FieldFilter `protobuf:"bytes,13,rep,name=where,proto3" json:"where,omitempty"`
+	// With decode, changes how the data is decoded.
+	DecodeSettings *DecodeSettings `protobuf:"bytes,14,opt,name=decode_settings,json=decodeSettings,proto3" json:"decode_settings,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ExportRecordsRequest) Reset() {
@@ -175,6 +181,77 @@ func (x *ExportRecordsRequest) GetEventTime() string {
 	return ""
 }
 
+func (x *ExportRecordsRequest) GetWhere() []*FieldFilter {
+	if x != nil {
+		return x.Where
+	}
+	return nil
+}
+
+func (x *ExportRecordsRequest) GetDecodeSettings() *DecodeSettings {
+	if x != nil {
+		return x.DecodeSettings
+	}
+	return nil
+}
+
+// A test for equality on one field of a JSON value.
+type FieldFilter struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The field, as a JSON Pointer (RFC 6901) of at most 1,024 bytes, such as /items/0/sku. Empty: the
+	// whole value.
+	Pointer string `protobuf:"bytes,1,opt,name=pointer,proto3" json:"pointer,omitempty"`
+	// The expected value, at most 1,024 bytes. It matches a string with this text, and any JSON value
+	// that it spells. For example, 42 matches "42", 42 and 42.0, but "42" matches no number.
+	Value         string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FieldFilter) Reset() {
+	*x = FieldFilter{}
+	mi := &file_whence_v1_export_service_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FieldFilter) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FieldFilter) ProtoMessage() {}
+
+func (x *FieldFilter) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_export_service_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FieldFilter.ProtoReflect.Descriptor instead.
+func (*FieldFilter) Descriptor() ([]byte, []int) {
+	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *FieldFilter) GetPointer() string {
+	if x != nil {
+		return x.Pointer
+	}
+	return ""
+}
+
+func (x *FieldFilter) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
 // The offsets to read in one partition.
 type ExportRange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -187,14 +264,18 @@ type ExportRange struct {
 	// The first offset, inclusive.
 	StartOffset int64 `protobuf:"varint,4,opt,name=start_offset,json=startOffset,proto3" json:"start_offset,omitempty"`
 	// Required. The end, exclusive. Must be above start_offset and must not exceed the log end.
-	EndOffset     int64 `protobuf:"varint,5,opt,name=end_offset,json=endOffset,proto3" json:"end_offset,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	EndOffset int64 `protobuf:"varint,5,opt,name=end_offset,json=endOffset,proto3" json:"end_offset,omitempty"`
+	// When resuming, the last_leader_epoch of the chunk that ended at start_offset. If Kafka has since
+	// replaced the records before start_offset, for example in an unclean leader election, the call
+	// fails with OFFSET_OUT_OF_RANGE. Only Kafka sources use it.
+	LastLeaderEpoch *int32 `protobuf:"varint,6,opt,name=last_leader_epoch,json=lastLeaderEpoch,proto3,oneof" json:"last_leader_epoch,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ExportRange) Reset() {
 	*x = ExportRange{}
-	mi := &file_whence_v1_export_service_proto_msgTypes[1]
+	mi := &file_whence_v1_export_service_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -206,7 +287,7 @@ func (x *ExportRange) String() string {
 func (*ExportRange) ProtoMessage() {}
 
 func (x *ExportRange) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_export_service_proto_msgTypes[1]
+	mi := &file_whence_v1_export_service_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -219,7 +300,7 @@ func (x *ExportRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportRange.ProtoReflect.Descriptor instead.
 func (*ExportRange) Descriptor() ([]byte, []int) {
-	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{1}
+	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *ExportRange) GetTopic() string {
@@ -257,6 +338,13 @@ func (x *ExportRange) GetEndOffset() int64 {
 	return 0
 }
 
+func (x *ExportRange) GetLastLeaderEpoch() int32 {
+	if x != nil && x.LastLeaderEpoch != nil {
+		return *x.LastLeaderEpoch
+	}
+	return 0
+}
+
 // A part of an export. Ranges may be interleaved, but each one arrives in offset order.
 type ExportRecordsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -276,13 +364,20 @@ type ExportRecordsResponse struct {
 	WithoutEventTimeCount int64 `protobuf:"varint,6,opt,name=without_event_time_count,json=withoutEventTimeCount,proto3" json:"without_event_time_count,omitempty"`
 	// The partition and offset of the first of them, and the cause, for people.
 	WithoutEventTimeExample string `protobuf:"bytes,7,opt,name=without_event_time_example,json=withoutEventTimeExample,proto3" json:"without_event_time_example,omitempty"`
-	unknownFields           protoimpl.UnknownFields
-	sizeCache               protoimpl.SizeCache
+	// What the filters examined since the previous response. Older servers leave it unset. They ignore
+	// `where` and last_leader_epoch, and compare `contains` and `headers` only byte by byte.
+	Counts *ExportCounts `protobuf:"bytes,8,opt,name=counts,proto3" json:"counts,omitempty"`
+	// How long the export has waited for a Kafka quota since the previous response, in milliseconds.
+	ThrottledMs int64 `protobuf:"varint,9,opt,name=throttled_ms,json=throttledMs,proto3" json:"throttled_ms,omitempty"`
+	// Confirms that `decode_settings` was applied. Older servers ignore that field.
+	DecodeSettingsApplied bool `protobuf:"varint,10,opt,name=decode_settings_applied,json=decodeSettingsApplied,proto3" json:"decode_settings_applied,omitempty"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *ExportRecordsResponse) Reset() {
 	*x = ExportRecordsResponse{}
-	mi := &file_whence_v1_export_service_proto_msgTypes[2]
+	mi := &file_whence_v1_export_service_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -294,7 +389,7 @@ func (x *ExportRecordsResponse) String() string {
 func (*ExportRecordsResponse) ProtoMessage() {}
 
 func (x *ExportRecordsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_export_service_proto_msgTypes[2]
+	mi := &file_whence_v1_export_service_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -307,7 +402,7 @@ func (x *ExportRecordsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportRecordsResponse.ProtoReflect.Descriptor instead.
 func (*ExportRecordsResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{2}
+	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *ExportRecordsResponse) GetChunks() []*ExportChunk {
@@ -359,6 +454,110 @@ func (x *ExportRecordsResponse) GetWithoutEventTimeExample() string {
 	return ""
 }
 
+func (x *ExportRecordsResponse) GetCounts() *ExportCounts {
+	if x != nil {
+		return x.Counts
+	}
+	return nil
+}
+
+func (x *ExportRecordsResponse) GetThrottledMs() int64 {
+	if x != nil {
+		return x.ThrottledMs
+	}
+	return 0
+}
+
+func (x *ExportRecordsResponse) GetDecodeSettingsApplied() bool {
+	if x != nil {
+		return x.DecodeSettingsApplied
+	}
+	return false
+}
+
+// Counts of the records that an export examined, which explain an empty result.
+type ExportCounts struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The visible records that were read, whether or not they matched.
+	Examined int64 `protobuf:"varint,1,opt,name=examined,proto3" json:"examined,omitempty"`
+	// The records to which `where` could not be applied, because their value is not JSON. This excludes
+	// null values, values that could not be decoded, and records that another filter rejected.
+	NotJson int64 `protobuf:"varint,2,opt,name=not_json,json=notJson,proto3" json:"not_json,omitempty"`
+	// The records to which `where` was applied.
+	Json int64 `protobuf:"varint,3,opt,name=json,proto3" json:"json,omitempty"`
+	// For each `where` filter, in request order, how many of those records have its field.
+	WithField []int64 `protobuf:"varint,4,rep,packed,name=with_field,json=withField,proto3" json:"with_field,omitempty"`
+	// The examined records that from_ms or to_ms rejected.
+	OutsideWindow int64 `protobuf:"varint,5,opt,name=outside_window,json=outsideWindow,proto3" json:"outside_window,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportCounts) Reset() {
+	*x = ExportCounts{}
+	mi := &file_whence_v1_export_service_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportCounts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportCounts) ProtoMessage() {}
+
+func (x *ExportCounts) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_export_service_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportCounts.ProtoReflect.Descriptor instead.
+func (*ExportCounts) Descriptor() ([]byte, []int) {
+	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *ExportCounts) GetExamined() int64 {
+	if x != nil {
+		return x.Examined
+	}
+	return 0
+}
+
+func (x *ExportCounts) GetNotJson() int64 {
+	if x != nil {
+		return x.NotJson
+	}
+	return 0
+}
+
+func (x *ExportCounts) GetJson() int64 {
+	if x != nil {
+		return x.Json
+	}
+	return 0
+}
+
+func (x *ExportCounts) GetWithField() []int64 {
+	if x != nil {
+		return x.WithField
+	}
+	return nil
+}
+
+func (x *ExportCounts) GetOutsideWindow() int64 {
+	if x != nil {
+		return x.OutsideWindow
+	}
+	return 0
+}
+
 // Consecutive matching records of one range.
 type ExportChunk struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -368,14 +567,16 @@ type ExportChunk struct {
 	Records []*ReadRecord `protobuf:"bytes,2,rep,name=records,proto3" json:"records,omitempty"`
 	// The start_offset with which a new call resumes after this chunk. The range is complete when it
 	// equals end_offset.
-	NextOffset    int64 `protobuf:"varint,3,opt,name=next_offset,json=nextOffset,proto3" json:"next_offset,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	NextOffset int64 `protobuf:"varint,3,opt,name=next_offset,json=nextOffset,proto3" json:"next_offset,omitempty"`
+	// The last_leader_epoch with which a new call resumes after this chunk. Unset if it is unknown.
+	LastLeaderEpoch *int32 `protobuf:"varint,4,opt,name=last_leader_epoch,json=lastLeaderEpoch,proto3,oneof" json:"last_leader_epoch,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ExportChunk) Reset() {
 	*x = ExportChunk{}
-	mi := &file_whence_v1_export_service_proto_msgTypes[3]
+	mi := &file_whence_v1_export_service_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -387,7 +588,7 @@ func (x *ExportChunk) String() string {
 func (*ExportChunk) ProtoMessage() {}
 
 func (x *ExportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_export_service_proto_msgTypes[3]
+	mi := &file_whence_v1_export_service_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -400,7 +601,7 @@ func (x *ExportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportChunk.ProtoReflect.Descriptor instead.
 func (*ExportChunk) Descriptor() ([]byte, []int) {
-	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{3}
+	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ExportChunk) GetRangeIndex() int32 {
@@ -424,11 +625,255 @@ func (x *ExportChunk) GetNextOffset() int64 {
 	return 0
 }
 
+func (x *ExportChunk) GetLastLeaderEpoch() int32 {
+	if x != nil && x.LastLeaderEpoch != nil {
+		return *x.LastLeaderEpoch
+	}
+	return 0
+}
+
+// The request for GetSchema. The prefix or the headers must hold a schema ID.
+type GetSchemaRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The source name. May be empty if the server has only one source.
+	Source string `protobuf:"bytes,1,opt,name=source,proto3" json:"source,omitempty"`
+	// Required. The topic that the record will be written to.
+	Topic string `protobuf:"bytes,2,opt,name=topic,proto3" json:"topic,omitempty"`
+	// The topic that the record was read from, which selects the registry subject. Default: `topic`.
+	OriginTopic string `protobuf:"bytes,3,opt,name=origin_topic,json=originTopic,proto3" json:"origin_topic,omitempty"`
+	// Whether to return the schema of the key instead of the value.
+	IsKey bool `protobuf:"varint,4,opt,name=is_key,json=isKey,proto3" json:"is_key,omitempty"`
+	// The bytes before the payload, as in DecodedData.prefix.
+	Prefix []byte `protobuf:"bytes,5,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// The record's headers. Only those that identify a schema are needed.
+	Headers       []*RecordHeader `protobuf:"bytes,6,rep,name=headers,proto3" json:"headers,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetSchemaRequest) Reset() {
+	*x = GetSchemaRequest{}
+	mi := &file_whence_v1_export_service_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetSchemaRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetSchemaRequest) ProtoMessage() {}
+
+func (x *GetSchemaRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_export_service_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetSchemaRequest.ProtoReflect.Descriptor instead.
+func (*GetSchemaRequest) Descriptor() ([]byte, []int) {
+	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *GetSchemaRequest) GetSource() string {
+	if x != nil {
+		return x.Source
+	}
+	return ""
+}
+
+func (x *GetSchemaRequest) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
+func (x *GetSchemaRequest) GetOriginTopic() string {
+	if x != nil {
+		return x.OriginTopic
+	}
+	return ""
+}
+
+func (x *GetSchemaRequest) GetIsKey() bool {
+	if x != nil {
+		return x.IsKey
+	}
+	return false
+}
+
+func (x *GetSchemaRequest) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+func (x *GetSchemaRequest) GetHeaders() []*RecordHeader {
+	if x != nil {
+		return x.Headers
+	}
+	return nil
+}
+
+// A schema, as decoding resolves it.
+type GetSchemaResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// AVRO, PROTOBUF or JSON.
+	Type string `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`
+	// The schema. For Protobuf, either .proto text or a FileDescriptorProto in base64.
+	Text string `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	// The schemas that it references directly or indirectly. For Avro, in dependency order.
+	References []*SchemaReference `protobuf:"bytes,3,rep,name=references,proto3" json:"references,omitempty"`
+	// The schema's numeric ID, or 0 if the record has a GUID.
+	SchemaId int32 `protobuf:"varint,4,opt,name=schema_id,json=schemaId,proto3" json:"schema_id,omitempty"`
+	// The schema's GUID, if the record has one.
+	SchemaGuid string `protobuf:"bytes,5,opt,name=schema_guid,json=schemaGuid,proto3" json:"schema_guid,omitempty"`
+	// Whether schema_id is an ID of Apicurio's own framings.
+	ApicurioId    bool `protobuf:"varint,6,opt,name=apicurio_id,json=apicurioId,proto3" json:"apicurio_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetSchemaResponse) Reset() {
+	*x = GetSchemaResponse{}
+	mi := &file_whence_v1_export_service_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetSchemaResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetSchemaResponse) ProtoMessage() {}
+
+func (x *GetSchemaResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_export_service_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetSchemaResponse.ProtoReflect.Descriptor instead.
+func (*GetSchemaResponse) Descriptor() ([]byte, []int) {
+	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *GetSchemaResponse) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *GetSchemaResponse) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *GetSchemaResponse) GetReferences() []*SchemaReference {
+	if x != nil {
+		return x.References
+	}
+	return nil
+}
+
+func (x *GetSchemaResponse) GetSchemaId() int32 {
+	if x != nil {
+		return x.SchemaId
+	}
+	return 0
+}
+
+func (x *GetSchemaResponse) GetSchemaGuid() string {
+	if x != nil {
+		return x.SchemaGuid
+	}
+	return ""
+}
+
+func (x *GetSchemaResponse) GetApicurioId() bool {
+	if x != nil {
+		return x.ApicurioId
+	}
+	return false
+}
+
+// A schema that another one references.
+type SchemaReference struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The type name, import path or URI by which it is referenced.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The schema, in the form of GetSchemaResponse.text.
+	Text          string `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SchemaReference) Reset() {
+	*x = SchemaReference{}
+	mi := &file_whence_v1_export_service_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SchemaReference) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SchemaReference) ProtoMessage() {}
+
+func (x *SchemaReference) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_export_service_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SchemaReference.ProtoReflect.Descriptor instead.
+func (*SchemaReference) Descriptor() ([]byte, []int) {
+	return file_whence_v1_export_service_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *SchemaReference) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *SchemaReference) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
 var File_whence_v1_export_service_proto protoreflect.FileDescriptor
 
 const file_whence_v1_export_service_proto_rawDesc = "" +
 	"\n" +
-	"\x1ewhence/v1/export_service.proto\x12\twhence.v1\x1a\x16whence/v1/common.proto\x1a\x1bwhence/v1/log_service.proto\"\xf0\x03\n" +
+	"\x1ewhence/v1/export_service.proto\x12\twhence.v1\x1a\x16whence/v1/common.proto\x1a\x1bwhence/v1/log_service.proto\"\xe2\x04\n" +
 	"\x14ExportRecordsRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12B\n" +
 	"\x0fisolation_level\x18\x02 \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevel\x12.\n" +
@@ -443,20 +888,27 @@ const file_whence_v1_export_service_proto_rawDesc = "" +
 	" \x01(\bR\vkeepRawKeys\x121\n" +
 	"\aheaders\x18\v \x03(\v2\x17.whence.v1.RecordHeaderR\aheaders\x12\x1d\n" +
 	"\n" +
-	"event_time\x18\f \x01(\tR\teventTimeB\n" +
+	"event_time\x18\f \x01(\tR\teventTime\x12,\n" +
+	"\x05where\x18\r \x03(\v2\x16.whence.v1.FieldFilterR\x05where\x12B\n" +
+	"\x0fdecode_settings\x18\x0e \x01(\v2\x19.whence.v1.DecodeSettingsR\x0edecodeSettingsB\n" +
 	"\n" +
 	"\b_from_msB\b\n" +
 	"\x06_to_msB\x06\n" +
 	"\x04_keyB\v\n" +
 	"\t_containsB\b\n" +
-	"\x06_limit\"\x9e\x01\n" +
+	"\x06_limit\"=\n" +
+	"\vFieldFilter\x12\x18\n" +
+	"\apointer\x18\x01 \x01(\tR\apointer\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"\xe5\x01\n" +
 	"\vExportRange\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x19\n" +
 	"\btopic_id\x18\x02 \x01(\tR\atopicId\x12\x1c\n" +
 	"\tpartition\x18\x03 \x01(\x05R\tpartition\x12!\n" +
 	"\fstart_offset\x18\x04 \x01(\x03R\vstartOffset\x12\x1d\n" +
 	"\n" +
-	"end_offset\x18\x05 \x01(\x03R\tendOffset\"\xec\x02\n" +
+	"end_offset\x18\x05 \x01(\x03R\tendOffset\x12/\n" +
+	"\x11last_leader_epoch\x18\x06 \x01(\x05H\x00R\x0flastLeaderEpoch\x88\x01\x01B\x14\n" +
+	"\x12_last_leader_epoch\"\xf8\x03\n" +
 	"\x15ExportRecordsResponse\x12.\n" +
 	"\x06chunks\x18\x01 \x03(\v2\x16.whence.v1.ExportChunkR\x06chunks\x12\x18\n" +
 	"\adecoded\x18\x02 \x01(\bR\adecoded\x12)\n" +
@@ -464,15 +916,50 @@ const file_whence_v1_export_service_proto_rawDesc = "" +
 	"\x19undecodable_omitted_count\x18\x04 \x01(\x03R\x17undecodableOmittedCount\x12,\n" +
 	"\x12event_time_applied\x18\x05 \x01(\bR\x10eventTimeApplied\x127\n" +
 	"\x18without_event_time_count\x18\x06 \x01(\x03R\x15withoutEventTimeCount\x12;\n" +
-	"\x1awithout_event_time_example\x18\a \x01(\tR\x17withoutEventTimeExample\"\x80\x01\n" +
+	"\x1awithout_event_time_example\x18\a \x01(\tR\x17withoutEventTimeExample\x12/\n" +
+	"\x06counts\x18\b \x01(\v2\x17.whence.v1.ExportCountsR\x06counts\x12!\n" +
+	"\fthrottled_ms\x18\t \x01(\x03R\vthrottledMs\x126\n" +
+	"\x17decode_settings_applied\x18\n" +
+	" \x01(\bR\x15decodeSettingsApplied\"\x9f\x01\n" +
+	"\fExportCounts\x12\x1a\n" +
+	"\bexamined\x18\x01 \x01(\x03R\bexamined\x12\x19\n" +
+	"\bnot_json\x18\x02 \x01(\x03R\anotJson\x12\x12\n" +
+	"\x04json\x18\x03 \x01(\x03R\x04json\x12\x1d\n" +
+	"\n" +
+	"with_field\x18\x04 \x03(\x03R\twithField\x12%\n" +
+	"\x0eoutside_window\x18\x05 \x01(\x03R\routsideWindow\"\xc7\x01\n" +
 	"\vExportChunk\x12\x1f\n" +
 	"\vrange_index\x18\x01 \x01(\x05R\n" +
 	"rangeIndex\x12/\n" +
 	"\arecords\x18\x02 \x03(\v2\x15.whence.v1.ReadRecordR\arecords\x12\x1f\n" +
 	"\vnext_offset\x18\x03 \x01(\x03R\n" +
-	"nextOffset2e\n" +
+	"nextOffset\x12/\n" +
+	"\x11last_leader_epoch\x18\x04 \x01(\x05H\x00R\x0flastLeaderEpoch\x88\x01\x01B\x14\n" +
+	"\x12_last_leader_epoch\"\xc5\x01\n" +
+	"\x10GetSchemaRequest\x12\x16\n" +
+	"\x06source\x18\x01 \x01(\tR\x06source\x12\x14\n" +
+	"\x05topic\x18\x02 \x01(\tR\x05topic\x12!\n" +
+	"\forigin_topic\x18\x03 \x01(\tR\voriginTopic\x12\x15\n" +
+	"\x06is_key\x18\x04 \x01(\bR\x05isKey\x12\x16\n" +
+	"\x06prefix\x18\x05 \x01(\fR\x06prefix\x121\n" +
+	"\aheaders\x18\x06 \x03(\v2\x17.whence.v1.RecordHeaderR\aheaders\"\xd6\x01\n" +
+	"\x11GetSchemaResponse\x12\x12\n" +
+	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text\x12:\n" +
+	"\n" +
+	"references\x18\x03 \x03(\v2\x1a.whence.v1.SchemaReferenceR\n" +
+	"references\x12\x1b\n" +
+	"\tschema_id\x18\x04 \x01(\x05R\bschemaId\x12\x1f\n" +
+	"\vschema_guid\x18\x05 \x01(\tR\n" +
+	"schemaGuid\x12\x1f\n" +
+	"\vapicurio_id\x18\x06 \x01(\bR\n" +
+	"apicurioId\"9\n" +
+	"\x0fSchemaReference\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text2\xad\x01\n" +
 	"\rExportService\x12T\n" +
-	"\rExportRecords\x12\x1f.whence.v1.ExportRecordsRequest\x1a .whence.v1.ExportRecordsResponse0\x01B\x10\n" +
+	"\rExportRecords\x12\x1f.whence.v1.ExportRecordsRequest\x1a .whence.v1.ExportRecordsResponse0\x01\x12F\n" +
+	"\tGetSchema\x12\x1b.whence.v1.GetSchemaRequest\x1a\x1c.whence.v1.GetSchemaResponseB\x10\n" +
 	"\fio.whence.v1P\x01b\x06proto3"
 
 var (
@@ -487,29 +974,42 @@ func file_whence_v1_export_service_proto_rawDescGZIP() []byte {
 	return file_whence_v1_export_service_proto_rawDescData
 }
 
-var file_whence_v1_export_service_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_whence_v1_export_service_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_whence_v1_export_service_proto_goTypes = []any{
 	(*ExportRecordsRequest)(nil),  // 0: whence.v1.ExportRecordsRequest
-	(*ExportRange)(nil),           // 1: whence.v1.ExportRange
-	(*ExportRecordsResponse)(nil), // 2: whence.v1.ExportRecordsResponse
-	(*ExportChunk)(nil),           // 3: whence.v1.ExportChunk
-	(IsolationLevel)(0),           // 4: whence.v1.IsolationLevel
-	(*RecordHeader)(nil),          // 5: whence.v1.RecordHeader
-	(*ReadRecord)(nil),            // 6: whence.v1.ReadRecord
+	(*FieldFilter)(nil),           // 1: whence.v1.FieldFilter
+	(*ExportRange)(nil),           // 2: whence.v1.ExportRange
+	(*ExportRecordsResponse)(nil), // 3: whence.v1.ExportRecordsResponse
+	(*ExportCounts)(nil),          // 4: whence.v1.ExportCounts
+	(*ExportChunk)(nil),           // 5: whence.v1.ExportChunk
+	(*GetSchemaRequest)(nil),      // 6: whence.v1.GetSchemaRequest
+	(*GetSchemaResponse)(nil),     // 7: whence.v1.GetSchemaResponse
+	(*SchemaReference)(nil),       // 8: whence.v1.SchemaReference
+	(IsolationLevel)(0),           // 9: whence.v1.IsolationLevel
+	(*RecordHeader)(nil),          // 10: whence.v1.RecordHeader
+	(*DecodeSettings)(nil),        // 11: whence.v1.DecodeSettings
+	(*ReadRecord)(nil),            // 12: whence.v1.ReadRecord
 }
 var file_whence_v1_export_service_proto_depIdxs = []int32{
-	4, // 0: whence.v1.ExportRecordsRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	1, // 1: whence.v1.ExportRecordsRequest.ranges:type_name -> whence.v1.ExportRange
-	5, // 2: whence.v1.ExportRecordsRequest.headers:type_name -> whence.v1.RecordHeader
-	3, // 3: whence.v1.ExportRecordsResponse.chunks:type_name -> whence.v1.ExportChunk
-	6, // 4: whence.v1.ExportChunk.records:type_name -> whence.v1.ReadRecord
-	0, // 5: whence.v1.ExportService.ExportRecords:input_type -> whence.v1.ExportRecordsRequest
-	2, // 6: whence.v1.ExportService.ExportRecords:output_type -> whence.v1.ExportRecordsResponse
-	6, // [6:7] is the sub-list for method output_type
-	5, // [5:6] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	9,  // 0: whence.v1.ExportRecordsRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	2,  // 1: whence.v1.ExportRecordsRequest.ranges:type_name -> whence.v1.ExportRange
+	10, // 2: whence.v1.ExportRecordsRequest.headers:type_name -> whence.v1.RecordHeader
+	1,  // 3: whence.v1.ExportRecordsRequest.where:type_name -> whence.v1.FieldFilter
+	11, // 4: whence.v1.ExportRecordsRequest.decode_settings:type_name -> whence.v1.DecodeSettings
+	5,  // 5: whence.v1.ExportRecordsResponse.chunks:type_name -> whence.v1.ExportChunk
+	4,  // 6: whence.v1.ExportRecordsResponse.counts:type_name -> whence.v1.ExportCounts
+	12, // 7: whence.v1.ExportChunk.records:type_name -> whence.v1.ReadRecord
+	10, // 8: whence.v1.GetSchemaRequest.headers:type_name -> whence.v1.RecordHeader
+	8,  // 9: whence.v1.GetSchemaResponse.references:type_name -> whence.v1.SchemaReference
+	0,  // 10: whence.v1.ExportService.ExportRecords:input_type -> whence.v1.ExportRecordsRequest
+	6,  // 11: whence.v1.ExportService.GetSchema:input_type -> whence.v1.GetSchemaRequest
+	3,  // 12: whence.v1.ExportService.ExportRecords:output_type -> whence.v1.ExportRecordsResponse
+	7,  // 13: whence.v1.ExportService.GetSchema:output_type -> whence.v1.GetSchemaResponse
+	12, // [12:14] is the sub-list for method output_type
+	10, // [10:12] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_whence_v1_export_service_proto_init() }
@@ -520,13 +1020,15 @@ func file_whence_v1_export_service_proto_init() {
 	file_whence_v1_common_proto_init()
 	file_whence_v1_log_service_proto_init()
 	file_whence_v1_export_service_proto_msgTypes[0].OneofWrappers = []any{}
+	file_whence_v1_export_service_proto_msgTypes[2].OneofWrappers = []any{}
+	file_whence_v1_export_service_proto_msgTypes[5].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_whence_v1_export_service_proto_rawDesc), len(file_whence_v1_export_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -22,6 +22,7 @@ const _ = grpc.SupportPackageIsVersion9
 
 const (
 	ExportService_ExportRecords_FullMethodName = "/whence.v1.ExportService/ExportRecords"
+	ExportService_GetSchema_FullMethodName     = "/whence.v1.ExportService/GetSchema"
 )
 
 // ExportServiceClient is the client API for ExportService service.
@@ -35,6 +36,11 @@ type ExportServiceClient interface {
 	// or that the limit was reached. The call fails with OFFSET_OUT_OF_RANGE if retention or
 	// truncation removed unread offsets, and with STALE_TOPIC if a topic was recreated.
 	ExportRecords(ctx context.Context, in *ExportRecordsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ExportRecordsResponse], error)
+	// Returns the schema of a key or value from the source's Schema Registry, so that a client can
+	// encode an edited record. Needs the write permission on `topic` and read-records on
+	// `origin_topic`. Fails with UNSUPPORTED if the source has no registry, with INVALID_ARGUMENT if
+	// the registry lacks the schema, and with REGISTRY_UNAVAILABLE if it cannot be reached.
+	GetSchema(ctx context.Context, in *GetSchemaRequest, opts ...grpc.CallOption) (*GetSchemaResponse, error)
 }
 
 type exportServiceClient struct {
@@ -64,6 +70,16 @@ func (c *exportServiceClient) ExportRecords(ctx context.Context, in *ExportRecor
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type ExportService_ExportRecordsClient = grpc.ServerStreamingClient[ExportRecordsResponse]
 
+func (c *exportServiceClient) GetSchema(ctx context.Context, in *GetSchemaRequest, opts ...grpc.CallOption) (*GetSchemaResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetSchemaResponse)
+	err := c.cc.Invoke(ctx, ExportService_GetSchema_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // ExportServiceServer is the server API for ExportService service.
 // All implementations must embed UnimplementedExportServiceServer
 // for forward compatibility.
@@ -75,6 +91,11 @@ type ExportServiceServer interface {
 	// or that the limit was reached. The call fails with OFFSET_OUT_OF_RANGE if retention or
 	// truncation removed unread offsets, and with STALE_TOPIC if a topic was recreated.
 	ExportRecords(*ExportRecordsRequest, grpc.ServerStreamingServer[ExportRecordsResponse]) error
+	// Returns the schema of a key or value from the source's Schema Registry, so that a client can
+	// encode an edited record. Needs the write permission on `topic` and read-records on
+	// `origin_topic`. Fails with UNSUPPORTED if the source has no registry, with INVALID_ARGUMENT if
+	// the registry lacks the schema, and with REGISTRY_UNAVAILABLE if it cannot be reached.
+	GetSchema(context.Context, *GetSchemaRequest) (*GetSchemaResponse, error)
 	mustEmbedUnimplementedExportServiceServer()
 }
 
@@ -87,6 +108,9 @@ type UnimplementedExportServiceServer struct{}
 
 func (UnimplementedExportServiceServer) ExportRecords(*ExportRecordsRequest, grpc.ServerStreamingServer[ExportRecordsResponse]) error {
 	return status.Error(codes.Unimplemented, "method ExportRecords not implemented")
+}
+func (UnimplementedExportServiceServer) GetSchema(context.Context, *GetSchemaRequest) (*GetSchemaResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetSchema not implemented")
 }
 func (UnimplementedExportServiceServer) mustEmbedUnimplementedExportServiceServer() {}
 func (UnimplementedExportServiceServer) testEmbeddedByValue()                       {}
@@ -120,13 +144,36 @@ func _ExportService_ExportRecords_Handler(srv interface{}, stream grpc.ServerStr
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type ExportService_ExportRecordsServer = grpc.ServerStreamingServer[ExportRecordsResponse]
 
+func _ExportService_GetSchema_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetSchemaRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ExportServiceServer).GetSchema(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ExportService_GetSchema_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ExportServiceServer).GetSchema(ctx, req.(*GetSchemaRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // ExportService_ServiceDesc is the grpc.ServiceDesc for ExportService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
 var ExportService_ServiceDesc = grpc.ServiceDesc{
 	ServiceName: "whence.v1.ExportService",
 	HandlerType: (*ExportServiceServer)(nil),
-	Methods:     []grpc.MethodDesc{},
+	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "GetSchema",
+			Handler:    _ExportService_GetSchema_Handler,
+		},
+	},
 	Streams: []grpc.StreamDesc{
 		{
 			StreamName:    "ExportRecords",

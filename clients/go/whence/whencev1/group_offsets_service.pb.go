@@ -356,23 +356,24 @@ func (GroupState) EnumDescriptor() ([]byte, []int) {
 	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{4}
 }
 
-// How offset lag has changed recently. The server compares the offsets of its lag polls and
-// GetGroupLag calls over a window of one second to about five minutes.
+// Whether a group gains or loses ground. The server finds the group's commits in its lag polls and
+// GetGroupLag calls, and compares the lag at commits that are up to about 30 minutes apart.
 type LagTrend int32
 
 const (
-	// Unknown: there are too few samples since the server started, the offset was rewound or the
-	// consumer resumed.
+	// Unknown: the samples since the server started, or since a rewind or pause, span too few commits
+	// or show no clear change.
 	LagTrend_LAG_TREND_UNSPECIFIED LagTrend = 0
-	// The lag is shrinking.
+	// The offset lag is shrinking, and the time lag is not constant.
 	LagTrend_LAG_TREND_CATCHING_UP LagTrend = 1
-	// The lag changed by at most 5% of the consumed offsets, or the group keeps up: its lag was 0
-	// within the last minute, or is at most six seconds of traffic.
+	// The group keeps up: its last commit passed the end offset of the previous sample, or was less
+	// than two minutes behind. Or it holds its distance, moving through time within 5% of the clock.
 	LagTrend_LAG_TREND_STEADY LagTrend = 2
-	// The group is committing, but the lag is growing.
+	// The group is committing, but its time lag has passed two minutes and both lags have grown.
 	LagTrend_LAG_TREND_FALLING_BEHIND LagTrend = 3
 	// Records are unread, and the committed offset has not moved for a minute and for two commit
-	// intervals. Until the server has seen the group commit or catch up, any window suffices.
+	// intervals, or for 18 minutes while the interval is unknown. Time without a consumer counts only
+	// once the time lag is 90 minutes, because batch jobs pause.
 	LagTrend_LAG_TREND_STALLED LagTrend = 4
 )
 
@@ -2759,11 +2760,13 @@ type LagSum struct {
 	PartitionsUncommitted int32 `protobuf:"varint,12,opt,name=partitions_uncommitted,json=partitionsUncommitted,proto3" json:"partitions_uncommitted,omitempty"`
 	// The sum of backlog_offsets over the partitions in partitions_uncommitted.
 	UncommittedBacklogOffsets int64 `protobuf:"varint,13,opt,name=uncommitted_backlog_offsets,json=uncommittedBacklogOffsets,proto3" json:"uncommitted_backlog_offsets,omitempty"`
-	// The worst trend of any partition, in the order stalled, falling behind, unknown, steady without
-	// a catch_up_ms, catching up, steady.
+	// The worst trend of any topic, in the order stalled, falling behind, unknown, steady without a
+	// catch_up_ms, catching up, steady. A topic is stalled if any partition is, and is otherwise judged
+	// by its total lag. If the query names partitions, the worst of them decides.
 	Trend LagTrend `protobuf:"varint,14,opt,name=trend,proto3,enum=whence.v1.LagTrend" json:"trend,omitempty"`
-	// The largest catch_up_ms. Unset unless every partition with a known lag has one. Also unset if
-	// uncommitted_backlog_offsets is positive, which counts as an unknown trend.
+	// The estimated time until the slowest topic has caught up, or a partition that is clearly slower.
+	// Unset unless every topic has one. Also unset if uncommitted_backlog_offsets is positive, which
+	// counts as an unknown trend.
 	CatchUpMs *int64 `protobuf:"varint,15,opt,name=catch_up_ms,json=catchUpMs,proto3,oneof" json:"catch_up_ms,omitempty"`
 	// The smallest retention_margin_ms. Unset if no partition has one.
 	RetentionMarginMs *int64 `protobuf:"varint,16,opt,name=retention_margin_ms,json=retentionMarginMs,proto3,oneof" json:"retention_margin_ms,omitempty"`
@@ -2971,17 +2974,19 @@ type PartitionLag struct {
 	// The number of offsets from the log start offset to the end offset. Set only for NO_OFFSET. A
 	// consumer with auto.offset.reset=latest has less than this to read.
 	BacklogOffsets *int64 `protobuf:"varint,19,opt,name=backlog_offsets,json=backlogOffsets,proto3,oneof" json:"backlog_offsets,omitempty"`
-	// How the offset lag has changed recently.
+	// Whether the group gains or loses ground in this partition.
 	Trend LagTrend `protobuf:"varint,20,opt,name=trend,proto3,enum=whence.v1.LagTrend" json:"trend,omitempty"`
 	// The interval over which the trend was measured, in milliseconds. Unset if the trend is unknown.
 	TrendWindowMs *int64 `protobuf:"varint,21,opt,name=trend_window_ms,json=trendWindowMs,proto3,oneof" json:"trend_window_ms,omitempty"`
 	// The estimated time until the lag is 0 at the measured rates, in milliseconds. 0 if there are no
-	// unread records or the group keeps up. Otherwise set only for CATCHING_UP.
+	// unread records or the group keeps up. Otherwise set only for CATCHING_UP, while the samples
+	// are precise enough for an error of at most 20%.
 	CatchUpMs *int64 `protobuf:"varint,22,opt,name=catch_up_ms,json=catchUpMs,proto3,oneof" json:"catch_up_ms,omitempty"`
-	// The estimated time until retention can delete the next unread record if the group does not
-	// advance, in milliseconds. 0 if it already can. Unset if there is no unread record, retention is
-	// unlimited, or the topic's configuration or the record's timestamp is unknown. retention.bytes
-	// counts only once the server has seen the log start offset move.
+	// The least time until retention can delete the next unread record if the group does not advance,
+	// in milliseconds. 0 if it may already. The record can last longer, because Kafka deletes whole
+	// segments. A late record counts with the timestamps of its neighbors. retention.bytes counts once
+	// the log is known to have half that size. Unset if there is no unread record, retention is
+	// unlimited, or the topic's configuration or the record's timestamp is unknown.
 	RetentionMarginMs *int64 `protobuf:"varint,23,opt,name=retention_margin_ms,json=retentionMarginMs,proto3,oneof" json:"retention_margin_ms,omitempty"`
 	// Set if the records could not be read because Whence lacks the Read ACL on the topic. The bounds
 	// and offset_lag are valid, while record_lag, staleness_ms and span_ms are unset.

@@ -368,8 +368,14 @@ type PartitionHistogram struct {
 	// was last compared with the leader. Records that Kafka has removed since then are still included.
 	// The largest int64 means that there has been no check since the server started.
 	CompactionCheckAgeMs *int64 `protobuf:"varint,9,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// Whether deleted records could have been in a bucket, as in WindowAnswer.start_cut. Always true
+	// for a log with deleted records if unindexed_buckets is above 0. Unset by older servers.
+	StartCut *bool `protobuf:"varint,10,opt,name=start_cut,json=startCut,proto3,oneof" json:"start_cut,omitempty"`
+	// The partition's records that match no time, because they have no timestamp or no usable event
+	// time. Counts only indexed records, including those of aborted and open transactions.
+	UntimedCount  int64 `protobuf:"varint,11,opt,name=untimed_count,json=untimedCount,proto3" json:"untimed_count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PartitionHistogram) Reset() {
@@ -465,6 +471,20 @@ func (x *PartitionHistogram) GetCompactionCheckAgeMs() int64 {
 	return 0
 }
 
+func (x *PartitionHistogram) GetStartCut() bool {
+	if x != nil && x.StartCut != nil {
+		return *x.StartCut
+	}
+	return false
+}
+
+func (x *PartitionHistogram) GetUntimedCount() int64 {
+	if x != nil {
+		return x.UntimedCount
+	}
+	return 0
+}
+
 var File_whence_v1_histogram_service_proto protoreflect.FileDescriptor
 
 const file_whence_v1_histogram_service_proto_rawDesc = "" +
@@ -507,7 +527,7 @@ const file_whence_v1_histogram_service_proto_rawDesc = "" +
 	"\x15partition_list_age_ms\x18\v \x01(\x03H\x00R\x12partitionListAgeMs\x88\x01\x01\x12\x1d\n" +
 	"\n" +
 	"event_time\x18\x0f \x01(\tR\teventTimeB\x18\n" +
-	"\x16_partition_list_age_ms\"\xc8\x03\n" +
+	"\x16_partition_list_age_ms\"\x9d\x04\n" +
 	"\x12PartitionHistogram\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12\x16\n" +
 	"\x06counts\x18\x02 \x03(\x03R\x06counts\x12+\n" +
@@ -517,9 +537,14 @@ const file_whence_v1_histogram_service_proto_rawDesc = "" +
 	"\x06origin\x18\x06 \x01(\x0e2\x11.whence.v1.OriginR\x06origin\x12&\n" +
 	"\fstaleness_ms\x18\a \x01(\x03H\x00R\vstalenessMs\x88\x01\x01\x12/\n" +
 	"\x05error\x18\b \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x12:\n" +
-	"\x17compaction_check_age_ms\x18\t \x01(\x03H\x01R\x14compactionCheckAgeMs\x88\x01\x01B\x0f\n" +
+	"\x17compaction_check_age_ms\x18\t \x01(\x03H\x01R\x14compactionCheckAgeMs\x88\x01\x01\x12 \n" +
+	"\tstart_cut\x18\n" +
+	" \x01(\bH\x02R\bstartCut\x88\x01\x01\x12#\n" +
+	"\runtimed_count\x18\v \x01(\x03R\funtimedCountB\x0f\n" +
 	"\r_staleness_msB\x1a\n" +
-	"\x18_compaction_check_age_ms2c\n" +
+	"\x18_compaction_check_age_msB\f\n" +
+	"\n" +
+	"_start_cut2c\n" +
 	"\x10HistogramService\x12O\n" +
 	"\fGetHistogram\x12\x1e.whence.v1.GetHistogramRequest\x1a\x1f.whence.v1.GetHistogramResponseB\x10\n" +
 	"\fio.whence.v1P\x01b\x06proto3"

@@ -1069,8 +1069,11 @@ type DescribeTopicRequest struct {
 	// For a Kafka source without event time, sets first_timestamp_ms and max_timestamp_ms. This
 	// downloads no records.
 	IncludeTimeRange bool `protobuf:"varint,9,opt,name=include_time_range,json=includeTimeRange,proto3" json:"include_time_range,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// With check_writable, a batch to encode without appending it. Sets trial_batch_bytes, which shows
+	// whether the batch fits max.message.bytes after compression.
+	TrialBatch    *AppendEntry `protobuf:"bytes,10,opt,name=trial_batch,json=trialBatch,proto3" json:"trial_batch,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DescribeTopicRequest) Reset() {
@@ -1166,6 +1169,13 @@ func (x *DescribeTopicRequest) GetIncludeTimeRange() bool {
 	return false
 }
 
+func (x *DescribeTopicRequest) GetTrialBatch() *AppendEntry {
+	if x != nil {
+		return x.TrialBatch
+	}
+	return nil
+}
+
 // The response for DescribeTopic.
 type DescribeTopicResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1182,8 +1192,12 @@ type DescribeTopicResponse struct {
 	FirstTimestampMs *int64 `protobuf:"varint,5,opt,name=first_timestamp_ms,json=firstTimestampMs,proto3,oneof" json:"first_timestamp_ms,omitempty"`
 	// The largest timestamp in all partitions, from ListOffsets. Unset likewise.
 	MaxTimestampMs *int64 `protobuf:"varint,6,opt,name=max_timestamp_ms,json=maxTimestampMs,proto3,oneof" json:"max_timestamp_ms,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Set with check_writable. Older servers leave it unset.
+	AppendLimits *AppendLimits `protobuf:"bytes,7,opt,name=append_limits,json=appendLimits,proto3" json:"append_limits,omitempty"`
+	// The size of trial_batch as a Kafka record batch. Older servers leave it unset.
+	TrialBatchBytes *int32 `protobuf:"varint,8,opt,name=trial_batch_bytes,json=trialBatchBytes,proto3,oneof" json:"trial_batch_bytes,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *DescribeTopicResponse) Reset() {
@@ -1258,6 +1272,84 @@ func (x *DescribeTopicResponse) GetMaxTimestampMs() int64 {
 	return 0
 }
 
+func (x *DescribeTopicResponse) GetAppendLimits() *AppendLimits {
+	if x != nil {
+		return x.AppendLimits
+	}
+	return nil
+}
+
+func (x *DescribeTopicResponse) GetTrialBatchBytes() int32 {
+	if x != nil && x.TrialBatchBytes != nil {
+		return *x.TrialBatchBytes
+	}
+	return 0
+}
+
+// The limits of one Append request.
+type AppendLimits struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The maximum size of the serialized request.
+	MaxRequestBytes int32 `protobuf:"varint,1,opt,name=max_request_bytes,json=maxRequestBytes,proto3" json:"max_request_bytes,omitempty"`
+	// The maximum number of records in all entries.
+	MaxRecordCount int32 `protobuf:"varint,2,opt,name=max_record_count,json=maxRecordCount,proto3" json:"max_record_count,omitempty"`
+	// The maximum number of entries.
+	MaxEntryCount int32 `protobuf:"varint,3,opt,name=max_entry_count,json=maxEntryCount,proto3" json:"max_entry_count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AppendLimits) Reset() {
+	*x = AppendLimits{}
+	mi := &file_whence_v1_log_service_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppendLimits) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppendLimits) ProtoMessage() {}
+
+func (x *AppendLimits) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_log_service_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppendLimits.ProtoReflect.Descriptor instead.
+func (*AppendLimits) Descriptor() ([]byte, []int) {
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *AppendLimits) GetMaxRequestBytes() int32 {
+	if x != nil {
+		return x.MaxRequestBytes
+	}
+	return 0
+}
+
+func (x *AppendLimits) GetMaxRecordCount() int32 {
+	if x != nil {
+		return x.MaxRecordCount
+	}
+	return 0
+}
+
+func (x *AppendLimits) GetMaxEntryCount() int32 {
+	if x != nil {
+		return x.MaxEntryCount
+	}
+	return 0
+}
+
 // The on-demand index of a topic. PartitionDescription.index has the progress of each partition.
 type TopicIndex struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1280,7 +1372,7 @@ type TopicIndex struct {
 
 func (x *TopicIndex) Reset() {
 	*x = TopicIndex{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[12]
+	mi := &file_whence_v1_log_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1292,7 +1384,7 @@ func (x *TopicIndex) String() string {
 func (*TopicIndex) ProtoMessage() {}
 
 func (x *TopicIndex) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[12]
+	mi := &file_whence_v1_log_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1305,7 +1397,7 @@ func (x *TopicIndex) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicIndex.ProtoReflect.Descriptor instead.
 func (*TopicIndex) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{12}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *TopicIndex) GetStarted() bool {
@@ -1368,7 +1460,7 @@ type DownloadEstimate struct {
 
 func (x *DownloadEstimate) Reset() {
 	*x = DownloadEstimate{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[13]
+	mi := &file_whence_v1_log_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1380,7 +1472,7 @@ func (x *DownloadEstimate) String() string {
 func (*DownloadEstimate) ProtoMessage() {}
 
 func (x *DownloadEstimate) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[13]
+	mi := &file_whence_v1_log_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1393,7 +1485,7 @@ func (x *DownloadEstimate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadEstimate.ProtoReflect.Descriptor instead.
 func (*DownloadEstimate) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{13}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *DownloadEstimate) GetOffsetCount() int64 {
@@ -1440,7 +1532,7 @@ type StartIndexRequest struct {
 
 func (x *StartIndexRequest) Reset() {
 	*x = StartIndexRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[14]
+	mi := &file_whence_v1_log_service_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1452,7 +1544,7 @@ func (x *StartIndexRequest) String() string {
 func (*StartIndexRequest) ProtoMessage() {}
 
 func (x *StartIndexRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[14]
+	mi := &file_whence_v1_log_service_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1465,7 +1557,7 @@ func (x *StartIndexRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartIndexRequest.ProtoReflect.Descriptor instead.
 func (*StartIndexRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{14}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *StartIndexRequest) GetSource() string {
@@ -1502,7 +1594,7 @@ type StartIndexResponse struct {
 
 func (x *StartIndexResponse) Reset() {
 	*x = StartIndexResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[15]
+	mi := &file_whence_v1_log_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1514,7 +1606,7 @@ func (x *StartIndexResponse) String() string {
 func (*StartIndexResponse) ProtoMessage() {}
 
 func (x *StartIndexResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[15]
+	mi := &file_whence_v1_log_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1527,7 +1619,7 @@ func (x *StartIndexResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartIndexResponse.ProtoReflect.Descriptor instead.
 func (*StartIndexResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{15}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *StartIndexResponse) GetTopic() *TopicSummary {
@@ -1557,7 +1649,7 @@ type DropIndexRequest struct {
 
 func (x *DropIndexRequest) Reset() {
 	*x = DropIndexRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[16]
+	mi := &file_whence_v1_log_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1569,7 +1661,7 @@ func (x *DropIndexRequest) String() string {
 func (*DropIndexRequest) ProtoMessage() {}
 
 func (x *DropIndexRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[16]
+	mi := &file_whence_v1_log_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1582,7 +1674,7 @@ func (x *DropIndexRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropIndexRequest.ProtoReflect.Descriptor instead.
 func (*DropIndexRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{16}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DropIndexRequest) GetSource() string {
@@ -1610,7 +1702,7 @@ type DropIndexResponse struct {
 
 func (x *DropIndexResponse) Reset() {
 	*x = DropIndexResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[17]
+	mi := &file_whence_v1_log_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1622,7 +1714,7 @@ func (x *DropIndexResponse) String() string {
 func (*DropIndexResponse) ProtoMessage() {}
 
 func (x *DropIndexResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[17]
+	mi := &file_whence_v1_log_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1635,7 +1727,7 @@ func (x *DropIndexResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropIndexResponse.ProtoReflect.Descriptor instead.
 func (*DropIndexResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{17}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *DropIndexResponse) GetTopic() *TopicSummary {
@@ -1686,7 +1778,7 @@ type PartitionDescription struct {
 
 func (x *PartitionDescription) Reset() {
 	*x = PartitionDescription{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[18]
+	mi := &file_whence_v1_log_service_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1698,7 +1790,7 @@ func (x *PartitionDescription) String() string {
 func (*PartitionDescription) ProtoMessage() {}
 
 func (x *PartitionDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[18]
+	mi := &file_whence_v1_log_service_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1711,7 +1803,7 @@ func (x *PartitionDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartitionDescription.ProtoReflect.Descriptor instead.
 func (*PartitionDescription) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{18}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PartitionDescription) GetPartition() int32 {
@@ -1838,7 +1930,7 @@ type ReplicaDescription struct {
 
 func (x *ReplicaDescription) Reset() {
 	*x = ReplicaDescription{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[19]
+	mi := &file_whence_v1_log_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1850,7 +1942,7 @@ func (x *ReplicaDescription) String() string {
 func (*ReplicaDescription) ProtoMessage() {}
 
 func (x *ReplicaDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[19]
+	mi := &file_whence_v1_log_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1863,7 +1955,7 @@ func (x *ReplicaDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicaDescription.ProtoReflect.Descriptor instead.
 func (*ReplicaDescription) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{19}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ReplicaDescription) GetNodeId() string {
@@ -1920,7 +2012,7 @@ type IndexStatus struct {
 
 func (x *IndexStatus) Reset() {
 	*x = IndexStatus{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[20]
+	mi := &file_whence_v1_log_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1932,7 +2024,7 @@ func (x *IndexStatus) String() string {
 func (*IndexStatus) ProtoMessage() {}
 
 func (x *IndexStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[20]
+	mi := &file_whence_v1_log_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1945,7 +2037,7 @@ func (x *IndexStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IndexStatus.ProtoReflect.Descriptor instead.
 func (*IndexStatus) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{20}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *IndexStatus) GetState() IndexState {
@@ -1999,7 +2091,7 @@ type PreloadState struct {
 
 func (x *PreloadState) Reset() {
 	*x = PreloadState{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[21]
+	mi := &file_whence_v1_log_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2011,7 +2103,7 @@ func (x *PreloadState) String() string {
 func (*PreloadState) ProtoMessage() {}
 
 func (x *PreloadState) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[21]
+	mi := &file_whence_v1_log_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2024,7 +2116,7 @@ func (x *PreloadState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadState.ProtoReflect.Descriptor instead.
 func (*PreloadState) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{21}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *PreloadState) GetLoadedSegmentCount() int32 {
@@ -2048,7 +2140,8 @@ func (x *PreloadState) GetMemoryBytes() int64 {
 	return 0
 }
 
-// Timestamp statistics for the records on disk, including trimmed records in the first segment.
+// Timestamp statistics for the local data records from the log start offset on. max_disorder_ms may
+// include deleted records of the first segment. SegmentDescription describes the whole file.
 type TimestampHealth struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The number of data records.
@@ -2071,7 +2164,7 @@ type TimestampHealth struct {
 
 func (x *TimestampHealth) Reset() {
 	*x = TimestampHealth{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[22]
+	mi := &file_whence_v1_log_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2083,7 +2176,7 @@ func (x *TimestampHealth) String() string {
 func (*TimestampHealth) ProtoMessage() {}
 
 func (x *TimestampHealth) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[22]
+	mi := &file_whence_v1_log_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2096,7 +2189,7 @@ func (x *TimestampHealth) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TimestampHealth.ProtoReflect.Descriptor instead.
 func (*TimestampHealth) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{22}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *TimestampHealth) GetRecordCount() int64 {
@@ -2169,7 +2262,7 @@ type TimestampReport struct {
 
 func (x *TimestampReport) Reset() {
 	*x = TimestampReport{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[23]
+	mi := &file_whence_v1_log_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2181,7 +2274,7 @@ func (x *TimestampReport) String() string {
 func (*TimestampReport) ProtoMessage() {}
 
 func (x *TimestampReport) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[23]
+	mi := &file_whence_v1_log_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2194,7 +2287,7 @@ func (x *TimestampReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TimestampReport.ProtoReflect.Descriptor instead.
 func (*TimestampReport) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{23}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *TimestampReport) GetRecordCount() int64 {
@@ -2268,7 +2361,7 @@ type UnusualRecords struct {
 
 func (x *UnusualRecords) Reset() {
 	*x = UnusualRecords{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[24]
+	mi := &file_whence_v1_log_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2280,7 +2373,7 @@ func (x *UnusualRecords) String() string {
 func (*UnusualRecords) ProtoMessage() {}
 
 func (x *UnusualRecords) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[24]
+	mi := &file_whence_v1_log_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2293,7 +2386,7 @@ func (x *UnusualRecords) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusualRecords.ProtoReflect.Descriptor instead.
 func (*UnusualRecords) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{24}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *UnusualRecords) GetCount() int64 {
@@ -2336,7 +2429,7 @@ type DamagedRange struct {
 
 func (x *DamagedRange) Reset() {
 	*x = DamagedRange{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[25]
+	mi := &file_whence_v1_log_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2348,7 +2441,7 @@ func (x *DamagedRange) String() string {
 func (*DamagedRange) ProtoMessage() {}
 
 func (x *DamagedRange) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[25]
+	mi := &file_whence_v1_log_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2361,7 +2454,7 @@ func (x *DamagedRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DamagedRange.ProtoReflect.Descriptor instead.
 func (*DamagedRange) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{25}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *DamagedRange) GetRange() *OffsetRange {
@@ -2426,7 +2519,7 @@ type SegmentDescription struct {
 
 func (x *SegmentDescription) Reset() {
 	*x = SegmentDescription{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[26]
+	mi := &file_whence_v1_log_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2438,7 +2531,7 @@ func (x *SegmentDescription) String() string {
 func (*SegmentDescription) ProtoMessage() {}
 
 func (x *SegmentDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[26]
+	mi := &file_whence_v1_log_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2451,7 +2544,7 @@ func (x *SegmentDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SegmentDescription.ProtoReflect.Descriptor instead.
 func (*SegmentDescription) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{26}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SegmentDescription) GetBaseOffset() int64 {
@@ -2530,7 +2623,7 @@ type AppendRequest struct {
 
 func (x *AppendRequest) Reset() {
 	*x = AppendRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[27]
+	mi := &file_whence_v1_log_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2542,7 +2635,7 @@ func (x *AppendRequest) String() string {
 func (*AppendRequest) ProtoMessage() {}
 
 func (x *AppendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[27]
+	mi := &file_whence_v1_log_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2555,7 +2648,7 @@ func (x *AppendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendRequest.ProtoReflect.Descriptor instead.
 func (*AppendRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{27}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *AppendRequest) GetSource() string {
@@ -2589,7 +2682,7 @@ type AppendEntry struct {
 
 func (x *AppendEntry) Reset() {
 	*x = AppendEntry{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[28]
+	mi := &file_whence_v1_log_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2601,7 +2694,7 @@ func (x *AppendEntry) String() string {
 func (*AppendEntry) ProtoMessage() {}
 
 func (x *AppendEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[28]
+	mi := &file_whence_v1_log_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2614,7 +2707,7 @@ func (x *AppendEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendEntry.ProtoReflect.Descriptor instead.
 func (*AppendEntry) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{28}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *AppendEntry) GetTopic() string {
@@ -2662,7 +2755,7 @@ type RecordData struct {
 
 func (x *RecordData) Reset() {
 	*x = RecordData{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[29]
+	mi := &file_whence_v1_log_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2674,7 +2767,7 @@ func (x *RecordData) String() string {
 func (*RecordData) ProtoMessage() {}
 
 func (x *RecordData) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[29]
+	mi := &file_whence_v1_log_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2687,7 +2780,7 @@ func (x *RecordData) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordData.ProtoReflect.Descriptor instead.
 func (*RecordData) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{29}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RecordData) GetKey() []byte {
@@ -2731,7 +2824,7 @@ type RecordHeader struct {
 
 func (x *RecordHeader) Reset() {
 	*x = RecordHeader{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[30]
+	mi := &file_whence_v1_log_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2743,7 +2836,7 @@ func (x *RecordHeader) String() string {
 func (*RecordHeader) ProtoMessage() {}
 
 func (x *RecordHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[30]
+	mi := &file_whence_v1_log_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2756,7 +2849,7 @@ func (x *RecordHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordHeader.ProtoReflect.Descriptor instead.
 func (*RecordHeader) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{30}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *RecordHeader) GetKey() string {
@@ -2777,14 +2870,16 @@ func (x *RecordHeader) GetValue() []byte {
 type AppendResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// One result per entry, in request order.
-	Results       []*AppendResult `protobuf:"bytes,1,rep,name=results,proto3" json:"results,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Results []*AppendResult `protobuf:"bytes,1,rep,name=results,proto3" json:"results,omitempty"`
+	// The throttle time that the brokers reported for a produce quota during the call, in milliseconds.
+	ThrottleTimeMs int64 `protobuf:"varint,2,opt,name=throttle_time_ms,json=throttleTimeMs,proto3" json:"throttle_time_ms,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *AppendResponse) Reset() {
 	*x = AppendResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[31]
+	mi := &file_whence_v1_log_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2796,7 +2891,7 @@ func (x *AppendResponse) String() string {
 func (*AppendResponse) ProtoMessage() {}
 
 func (x *AppendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[31]
+	mi := &file_whence_v1_log_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2809,7 +2904,7 @@ func (x *AppendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendResponse.ProtoReflect.Descriptor instead.
 func (*AppendResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{31}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *AppendResponse) GetResults() []*AppendResult {
@@ -2817,6 +2912,13 @@ func (x *AppendResponse) GetResults() []*AppendResult {
 		return x.Results
 	}
 	return nil
+}
+
+func (x *AppendResponse) GetThrottleTimeMs() int64 {
+	if x != nil {
+		return x.ThrottleTimeMs
+	}
+	return 0
 }
 
 // The outcome of one batch.
@@ -2836,7 +2938,7 @@ type AppendResult struct {
 
 func (x *AppendResult) Reset() {
 	*x = AppendResult{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[32]
+	mi := &file_whence_v1_log_service_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2848,7 +2950,7 @@ func (x *AppendResult) String() string {
 func (*AppendResult) ProtoMessage() {}
 
 func (x *AppendResult) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[32]
+	mi := &file_whence_v1_log_service_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2861,7 +2963,7 @@ func (x *AppendResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendResult.ProtoReflect.Descriptor instead.
 func (*AppendResult) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{32}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *AppendResult) GetTopic() string {
@@ -2917,6 +3019,8 @@ type ReadRequest struct {
 	Decode bool `protobuf:"varint,8,opt,name=decode,proto3" json:"decode,omitempty"`
 	// With decode, leaves the keys undecoded, for binary keys that could resemble a schema ID.
 	KeepRawKeys bool `protobuf:"varint,9,opt,name=keep_raw_keys,json=keepRawKeys,proto3" json:"keep_raw_keys,omitempty"`
+	// With decode, changes how the data is decoded.
+	DecodeSettings *DecodeSettings `protobuf:"bytes,10,opt,name=decode_settings,json=decodeSettings,proto3" json:"decode_settings,omitempty"`
 	// Adds an event time to the records: "header:NAME", "value:/json/pointer" or "key:/json/pointer",
 	// optionally followed by ",unit=s|ms|us|ns" and ",zone=ZONE". Default: the source's event time, if
 	// it has one.
@@ -2927,7 +3031,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[33]
+	mi := &file_whence_v1_log_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2939,7 +3043,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[33]
+	mi := &file_whence_v1_log_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2952,7 +3056,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{33}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ReadRequest) GetSource() string {
@@ -3018,6 +3122,13 @@ func (x *ReadRequest) GetKeepRawKeys() bool {
 	return false
 }
 
+func (x *ReadRequest) GetDecodeSettings() *DecodeSettings {
+	if x != nil {
+		return x.DecodeSettings
+	}
+	return nil
+}
+
 func (x *ReadRequest) GetEventTime() string {
 	if x != nil {
 		return x.EventTime
@@ -3036,6 +3147,8 @@ type ReadResponse struct {
 	NextOffset int64 `protobuf:"varint,3,opt,name=next_offset,json=nextOffset,proto3" json:"next_offset,omitempty"`
 	// Confirms that `decode` was applied. Older servers ignore that field.
 	Decoded bool `protobuf:"varint,4,opt,name=decoded,proto3" json:"decoded,omitempty"`
+	// Confirms that `decode_settings` was applied. Older servers ignore that field.
+	DecodeSettingsApplied bool `protobuf:"varint,5,opt,name=decode_settings_applied,json=decodeSettingsApplied,proto3" json:"decode_settings_applied,omitempty"`
 	// The field that the records' event_time_ms comes from. Empty if none was read.
 	EventTime     string `protobuf:"bytes,15,opt,name=event_time,json=eventTime,proto3" json:"event_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -3044,7 +3157,7 @@ type ReadResponse struct {
 
 func (x *ReadResponse) Reset() {
 	*x = ReadResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[34]
+	mi := &file_whence_v1_log_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3056,7 +3169,7 @@ func (x *ReadResponse) String() string {
 func (*ReadResponse) ProtoMessage() {}
 
 func (x *ReadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[34]
+	mi := &file_whence_v1_log_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3069,7 +3182,7 @@ func (x *ReadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResponse.ProtoReflect.Descriptor instead.
 func (*ReadResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{34}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ReadResponse) GetRecords() []*ReadRecord {
@@ -3096,6 +3209,13 @@ func (x *ReadResponse) GetNextOffset() int64 {
 func (x *ReadResponse) GetDecoded() bool {
 	if x != nil {
 		return x.Decoded
+	}
+	return false
+}
+
+func (x *ReadResponse) GetDecodeSettingsApplied() bool {
+	if x != nil {
+		return x.DecodeSettingsApplied
 	}
 	return false
 }
@@ -3133,7 +3253,7 @@ type ReadRecord struct {
 
 func (x *ReadRecord) Reset() {
 	*x = ReadRecord{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[35]
+	mi := &file_whence_v1_log_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3145,7 +3265,7 @@ func (x *ReadRecord) String() string {
 func (*ReadRecord) ProtoMessage() {}
 
 func (x *ReadRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[35]
+	mi := &file_whence_v1_log_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3158,7 +3278,7 @@ func (x *ReadRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRecord.ProtoReflect.Descriptor instead.
 func (*ReadRecord) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{35}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ReadRecord) GetInfo() *RecordInfo {
@@ -3220,21 +3340,26 @@ func (x *ReadRecord) GetEventTimeProblem() string {
 // A key or value that was written with a Schema Registry. Either json or error is set.
 type DecodedData struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The data as a compact JSON document. See docs/export.md for the mapping.
+	// The data as a compact JSON document. See docs/decoding.md for the mapping.
 	Json string `protobuf:"bytes,1,opt,name=json,proto3" json:"json,omitempty"`
 	// The schema's numeric ID. 0 if the record has a GUID instead, or a malformed schema header.
 	SchemaId int32 `protobuf:"varint,2,opt,name=schema_id,json=schemaId,proto3" json:"schema_id,omitempty"`
 	// The schema's GUID, if the record has one.
 	SchemaGuid string `protobuf:"bytes,3,opt,name=schema_guid,json=schemaGuid,proto3" json:"schema_guid,omitempty"`
 	// Why the data cannot be decoded, for people.
-	Error         string `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`
+	Error string `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`
+	// The full name of the Protobuf message type. Empty for other formats.
+	MessageType string `protobuf:"bytes,5,opt,name=message_type,json=messageType,proto3" json:"message_type,omitempty"`
+	// With json, the bytes before the payload, such as the schema ID and Protobuf message indexes.
+	// Empty if headers identify the schema.
+	Prefix        []byte `protobuf:"bytes,6,opt,name=prefix,proto3" json:"prefix,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DecodedData) Reset() {
 	*x = DecodedData{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[36]
+	mi := &file_whence_v1_log_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3246,7 +3371,7 @@ func (x *DecodedData) String() string {
 func (*DecodedData) ProtoMessage() {}
 
 func (x *DecodedData) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[36]
+	mi := &file_whence_v1_log_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3259,7 +3384,7 @@ func (x *DecodedData) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecodedData.ProtoReflect.Descriptor instead.
 func (*DecodedData) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{36}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *DecodedData) GetJson() string {
@@ -3290,6 +3415,139 @@ func (x *DecodedData) GetError() string {
 	return ""
 }
 
+func (x *DecodedData) GetMessageType() string {
+	if x != nil {
+		return x.MessageType
+	}
+	return ""
+}
+
+func (x *DecodedData) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+// Options for decoding keys and values.
+type DecodeSettings struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Writes the value of an Avro union with several non-null branches as {"BRANCH": value}.
+	TagUnions bool `protobuf:"varint,1,opt,name=tag_unions,json=tagUnions,proto3" json:"tag_unions,omitempty"`
+	// The schema of values that have no schema ID. With it, the source needs no Schema Registry.
+	ValueSchema   *InlineSchema `protobuf:"bytes,2,opt,name=value_schema,json=valueSchema,proto3" json:"value_schema,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DecodeSettings) Reset() {
+	*x = DecodeSettings{}
+	mi := &file_whence_v1_log_service_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DecodeSettings) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DecodeSettings) ProtoMessage() {}
+
+func (x *DecodeSettings) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_log_service_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DecodeSettings.ProtoReflect.Descriptor instead.
+func (*DecodeSettings) Descriptor() ([]byte, []int) {
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *DecodeSettings) GetTagUnions() bool {
+	if x != nil {
+		return x.TagUnions
+	}
+	return false
+}
+
+func (x *DecodeSettings) GetValueSchema() *InlineSchema {
+	if x != nil {
+		return x.ValueSchema
+	}
+	return nil
+}
+
+// A schema that a request supplies as text, at most 512 KiB including its imports.
+type InlineSchema struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Required. An Avro schema in JSON, or the content of a .proto file.
+	Text string `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
+	// The Protobuf message type. May be empty if the file has only one top-level message.
+	MessageType string `protobuf:"bytes,2,opt,name=message_type,json=messageType,proto3" json:"message_type,omitempty"`
+	// The content of the imported .proto files by import path, except for the well-known types.
+	Imports       map[string]string `protobuf:"bytes,3,rep,name=imports,proto3" json:"imports,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InlineSchema) Reset() {
+	*x = InlineSchema{}
+	mi := &file_whence_v1_log_service_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InlineSchema) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InlineSchema) ProtoMessage() {}
+
+func (x *InlineSchema) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_log_service_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InlineSchema.ProtoReflect.Descriptor instead.
+func (*InlineSchema) Descriptor() ([]byte, []int) {
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *InlineSchema) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *InlineSchema) GetMessageType() string {
+	if x != nil {
+		return x.MessageType
+	}
+	return ""
+}
+
+func (x *InlineSchema) GetImports() map[string]string {
+	if x != nil {
+		return x.Imports
+	}
+	return nil
+}
+
 // The request for TrimLog.
 type TrimLogRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3303,7 +3561,7 @@ type TrimLogRequest struct {
 
 func (x *TrimLogRequest) Reset() {
 	*x = TrimLogRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[37]
+	mi := &file_whence_v1_log_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3315,7 +3573,7 @@ func (x *TrimLogRequest) String() string {
 func (*TrimLogRequest) ProtoMessage() {}
 
 func (x *TrimLogRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[37]
+	mi := &file_whence_v1_log_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3328,7 +3586,7 @@ func (x *TrimLogRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimLogRequest.ProtoReflect.Descriptor instead.
 func (*TrimLogRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{37}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *TrimLogRequest) GetSource() string {
@@ -3361,7 +3619,7 @@ type TrimEntry struct {
 
 func (x *TrimEntry) Reset() {
 	*x = TrimEntry{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[38]
+	mi := &file_whence_v1_log_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3373,7 +3631,7 @@ func (x *TrimEntry) String() string {
 func (*TrimEntry) ProtoMessage() {}
 
 func (x *TrimEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[38]
+	mi := &file_whence_v1_log_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3386,7 +3644,7 @@ func (x *TrimEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimEntry.ProtoReflect.Descriptor instead.
 func (*TrimEntry) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{38}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *TrimEntry) GetTopic() string {
@@ -3421,7 +3679,7 @@ type TrimLogResponse struct {
 
 func (x *TrimLogResponse) Reset() {
 	*x = TrimLogResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[39]
+	mi := &file_whence_v1_log_service_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3433,7 +3691,7 @@ func (x *TrimLogResponse) String() string {
 func (*TrimLogResponse) ProtoMessage() {}
 
 func (x *TrimLogResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[39]
+	mi := &file_whence_v1_log_service_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3446,7 +3704,7 @@ func (x *TrimLogResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimLogResponse.ProtoReflect.Descriptor instead.
 func (*TrimLogResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{39}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *TrimLogResponse) GetResults() []*TrimResult {
@@ -3473,7 +3731,7 @@ type TrimResult struct {
 
 func (x *TrimResult) Reset() {
 	*x = TrimResult{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[40]
+	mi := &file_whence_v1_log_service_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3485,7 +3743,7 @@ func (x *TrimResult) String() string {
 func (*TrimResult) ProtoMessage() {}
 
 func (x *TrimResult) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[40]
+	mi := &file_whence_v1_log_service_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3498,7 +3756,7 @@ func (x *TrimResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResult.ProtoReflect.Descriptor instead.
 func (*TrimResult) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{40}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *TrimResult) GetTopic() string {
@@ -3590,7 +3848,7 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x13recent_offset_count\x18\x03 \x01(\x03R\x11recentOffsetCount\x12$\n" +
 	"\x0erecent_span_ms\x18\x04 \x01(\x03R\frecentSpanMs\x12\x14\n" +
 	"\x05empty\x18\x05 \x01(\bR\x05emptyB\x13\n" +
-	"\x11_max_timestamp_ms\"\x98\x03\n" +
+	"\x11_max_timestamp_ms\"\xd1\x03\n" +
 	"\x14DescribeTopicRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12\x14\n" +
 	"\x05topic\x18\x02 \x01(\tR\x05topic\x12\x1e\n" +
@@ -3602,8 +3860,11 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x0echeck_writable\x18\x06 \x01(\bR\rcheckWritable\x124\n" +
 	"\x16include_index_estimate\x18\a \x01(\bR\x14includeIndexEstimate\x12-\n" +
 	"\x10estimate_from_ms\x18\b \x01(\x03H\x00R\x0eestimateFromMs\x88\x01\x01\x12,\n" +
-	"\x12include_time_range\x18\t \x01(\bR\x10includeTimeRangeB\x13\n" +
-	"\x11_estimate_from_ms\"\xc3\x03\n" +
+	"\x12include_time_range\x18\t \x01(\bR\x10includeTimeRange\x127\n" +
+	"\vtrial_batch\x18\n" +
+	" \x01(\v2\x16.whence.v1.AppendEntryR\n" +
+	"trialBatchB\x13\n" +
+	"\x11_estimate_from_ms\"\xc8\x04\n" +
 	"\x15DescribeTopicResponse\x12-\n" +
 	"\x05topic\x18\x01 \x01(\v2\x17.whence.v1.TopicSummaryR\x05topic\x12D\n" +
 	"\x06config\x18\x02 \x03(\v2,.whence.v1.DescribeTopicResponse.ConfigEntryR\x06config\x12?\n" +
@@ -3612,12 +3873,19 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"partitions\x12+\n" +
 	"\x05index\x18\x04 \x01(\v2\x15.whence.v1.TopicIndexR\x05index\x121\n" +
 	"\x12first_timestamp_ms\x18\x05 \x01(\x03H\x00R\x10firstTimestampMs\x88\x01\x01\x12-\n" +
-	"\x10max_timestamp_ms\x18\x06 \x01(\x03H\x01R\x0emaxTimestampMs\x88\x01\x01\x1a9\n" +
+	"\x10max_timestamp_ms\x18\x06 \x01(\x03H\x01R\x0emaxTimestampMs\x88\x01\x01\x12<\n" +
+	"\rappend_limits\x18\a \x01(\v2\x17.whence.v1.AppendLimitsR\fappendLimits\x12/\n" +
+	"\x11trial_batch_bytes\x18\b \x01(\x05H\x02R\x0ftrialBatchBytes\x88\x01\x01\x1a9\n" +
 	"\vConfigEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x15\n" +
 	"\x13_first_timestamp_msB\x13\n" +
-	"\x11_max_timestamp_ms\"\x9e\x02\n" +
+	"\x11_max_timestamp_msB\x14\n" +
+	"\x12_trial_batch_bytes\"\x8c\x01\n" +
+	"\fAppendLimits\x12*\n" +
+	"\x11max_request_bytes\x18\x01 \x01(\x05R\x0fmaxRequestBytes\x12(\n" +
+	"\x10max_record_count\x18\x02 \x01(\x05R\x0emaxRecordCount\x12&\n" +
+	"\x0fmax_entry_count\x18\x03 \x01(\x05R\rmaxEntryCount\"\x9e\x02\n" +
 	"\n" +
 	"TopicIndex\x12\x18\n" +
 	"\astarted\x18\x01 \x01(\bR\astarted\x12\x1c\n" +
@@ -3758,14 +4026,15 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\fRecordHeader\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x19\n" +
 	"\x05value\x18\x02 \x01(\fH\x00R\x05value\x88\x01\x01B\b\n" +
-	"\x06_value\"C\n" +
+	"\x06_value\"m\n" +
 	"\x0eAppendResponse\x121\n" +
-	"\aresults\x18\x01 \x03(\v2\x17.whence.v1.AppendResultR\aresults\"\xa1\x01\n" +
+	"\aresults\x18\x01 \x03(\v2\x17.whence.v1.AppendResultR\aresults\x12(\n" +
+	"\x10throttle_time_ms\x18\x02 \x01(\x03R\x0ethrottleTimeMs\"\xa1\x01\n" +
 	"\fAppendResult\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1c\n" +
 	"\tpartition\x18\x02 \x01(\x05R\tpartition\x12,\n" +
 	"\x05range\x18\x03 \x01(\v2\x16.whence.v1.OffsetRangeR\x05range\x12/\n" +
-	"\x05error\x18\x04 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"\x86\x03\n" +
+	"\x05error\x18\x04 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"\xca\x03\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12\x14\n" +
 	"\x05topic\x18\x02 \x01(\tR\x05topic\x12\x1c\n" +
@@ -3776,19 +4045,22 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\tmax_bytes\x18\x06 \x01(\x05H\x02R\bmaxBytes\x88\x01\x01\x12B\n" +
 	"\x0fisolation_level\x18\a \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevel\x12\x16\n" +
 	"\x06decode\x18\b \x01(\bR\x06decode\x12\"\n" +
-	"\rkeep_raw_keys\x18\t \x01(\bR\vkeepRawKeys\x12\x1d\n" +
+	"\rkeep_raw_keys\x18\t \x01(\bR\vkeepRawKeys\x12B\n" +
+	"\x0fdecode_settings\x18\n" +
+	" \x01(\v2\x19.whence.v1.DecodeSettingsR\x0edecodeSettings\x12\x1d\n" +
 	"\n" +
 	"event_time\x18\x0f \x01(\tR\teventTimeB\t\n" +
 	"\a_offsetB\x0e\n" +
 	"\f_max_recordsB\f\n" +
 	"\n" +
-	"_max_bytes\"\xc7\x01\n" +
+	"_max_bytes\"\xff\x01\n" +
 	"\fReadResponse\x12/\n" +
 	"\arecords\x18\x01 \x03(\v2\x15.whence.v1.ReadRecordR\arecords\x12,\n" +
 	"\x06bounds\x18\x02 \x01(\v2\x14.whence.v1.LogBoundsR\x06bounds\x12\x1f\n" +
 	"\vnext_offset\x18\x03 \x01(\x03R\n" +
 	"nextOffset\x12\x18\n" +
-	"\adecoded\x18\x04 \x01(\bR\adecoded\x12\x1d\n" +
+	"\adecoded\x18\x04 \x01(\bR\adecoded\x126\n" +
+	"\x17decode_settings_applied\x18\x05 \x01(\bR\x15decodeSettingsApplied\x12\x1d\n" +
 	"\n" +
 	"event_time\x18\x0f \x01(\tR\teventTime\"\x8d\x03\n" +
 	"\n" +
@@ -3804,13 +4076,26 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x12event_time_problem\x18\x0f \x01(\tR\x10eventTimeProblemB\x06\n" +
 	"\x04_keyB\b\n" +
 	"\x06_valueB\x10\n" +
-	"\x0e_event_time_ms\"u\n" +
+	"\x0e_event_time_ms\"\xb0\x01\n" +
 	"\vDecodedData\x12\x12\n" +
 	"\x04json\x18\x01 \x01(\tR\x04json\x12\x1b\n" +
 	"\tschema_id\x18\x02 \x01(\x05R\bschemaId\x12\x1f\n" +
 	"\vschema_guid\x18\x03 \x01(\tR\n" +
 	"schemaGuid\x12\x14\n" +
-	"\x05error\x18\x04 \x01(\tR\x05error\"X\n" +
+	"\x05error\x18\x04 \x01(\tR\x05error\x12!\n" +
+	"\fmessage_type\x18\x05 \x01(\tR\vmessageType\x12\x16\n" +
+	"\x06prefix\x18\x06 \x01(\fR\x06prefix\"k\n" +
+	"\x0eDecodeSettings\x12\x1d\n" +
+	"\n" +
+	"tag_unions\x18\x01 \x01(\bR\ttagUnions\x12:\n" +
+	"\fvalue_schema\x18\x02 \x01(\v2\x17.whence.v1.InlineSchemaR\vvalueSchema\"\xc1\x01\n" +
+	"\fInlineSchema\x12\x12\n" +
+	"\x04text\x18\x01 \x01(\tR\x04text\x12!\n" +
+	"\fmessage_type\x18\x02 \x01(\tR\vmessageType\x12>\n" +
+	"\aimports\x18\x03 \x03(\v2$.whence.v1.InlineSchema.ImportsEntryR\aimports\x1a:\n" +
+	"\fImportsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"X\n" +
 	"\x0eTrimLogRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12.\n" +
 	"\aentries\x18\x02 \x03(\v2\x14.whence.v1.TrimEntryR\aentries\"{\n" +
@@ -3889,7 +4174,7 @@ func file_whence_v1_log_service_proto_rawDescGZIP() []byte {
 }
 
 var file_whence_v1_log_service_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_whence_v1_log_service_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
+var file_whence_v1_log_service_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
 var file_whence_v1_log_service_proto_goTypes = []any{
 	(Compression)(0),              // 0: whence.v1.Compression
 	(SourceKind)(0),               // 1: whence.v1.SourceKind
@@ -3908,45 +4193,49 @@ var file_whence_v1_log_service_proto_goTypes = []any{
 	(*TopicActivity)(nil),         // 14: whence.v1.TopicActivity
 	(*DescribeTopicRequest)(nil),  // 15: whence.v1.DescribeTopicRequest
 	(*DescribeTopicResponse)(nil), // 16: whence.v1.DescribeTopicResponse
-	(*TopicIndex)(nil),            // 17: whence.v1.TopicIndex
-	(*DownloadEstimate)(nil),      // 18: whence.v1.DownloadEstimate
-	(*StartIndexRequest)(nil),     // 19: whence.v1.StartIndexRequest
-	(*StartIndexResponse)(nil),    // 20: whence.v1.StartIndexResponse
-	(*DropIndexRequest)(nil),      // 21: whence.v1.DropIndexRequest
-	(*DropIndexResponse)(nil),     // 22: whence.v1.DropIndexResponse
-	(*PartitionDescription)(nil),  // 23: whence.v1.PartitionDescription
-	(*ReplicaDescription)(nil),    // 24: whence.v1.ReplicaDescription
-	(*IndexStatus)(nil),           // 25: whence.v1.IndexStatus
-	(*PreloadState)(nil),          // 26: whence.v1.PreloadState
-	(*TimestampHealth)(nil),       // 27: whence.v1.TimestampHealth
-	(*TimestampReport)(nil),       // 28: whence.v1.TimestampReport
-	(*UnusualRecords)(nil),        // 29: whence.v1.UnusualRecords
-	(*DamagedRange)(nil),          // 30: whence.v1.DamagedRange
-	(*SegmentDescription)(nil),    // 31: whence.v1.SegmentDescription
-	(*AppendRequest)(nil),         // 32: whence.v1.AppendRequest
-	(*AppendEntry)(nil),           // 33: whence.v1.AppendEntry
-	(*RecordData)(nil),            // 34: whence.v1.RecordData
-	(*RecordHeader)(nil),          // 35: whence.v1.RecordHeader
-	(*AppendResponse)(nil),        // 36: whence.v1.AppendResponse
-	(*AppendResult)(nil),          // 37: whence.v1.AppendResult
-	(*ReadRequest)(nil),           // 38: whence.v1.ReadRequest
-	(*ReadResponse)(nil),          // 39: whence.v1.ReadResponse
-	(*ReadRecord)(nil),            // 40: whence.v1.ReadRecord
-	(*DecodedData)(nil),           // 41: whence.v1.DecodedData
-	(*TrimLogRequest)(nil),        // 42: whence.v1.TrimLogRequest
-	(*TrimEntry)(nil),             // 43: whence.v1.TrimEntry
-	(*TrimLogResponse)(nil),       // 44: whence.v1.TrimLogResponse
-	(*TrimResult)(nil),            // 45: whence.v1.TrimResult
-	nil,                           // 46: whence.v1.CreateTopicRequest.ConfigEntry
-	nil,                           // 47: whence.v1.DescribeTopicResponse.ConfigEntry
-	(*PartitionError)(nil),        // 48: whence.v1.PartitionError
-	(*RecordInfo)(nil),            // 49: whence.v1.RecordInfo
-	(*OffsetRange)(nil),           // 50: whence.v1.OffsetRange
-	(IsolationLevel)(0),           // 51: whence.v1.IsolationLevel
-	(*LogBounds)(nil),             // 52: whence.v1.LogBounds
+	(*AppendLimits)(nil),          // 17: whence.v1.AppendLimits
+	(*TopicIndex)(nil),            // 18: whence.v1.TopicIndex
+	(*DownloadEstimate)(nil),      // 19: whence.v1.DownloadEstimate
+	(*StartIndexRequest)(nil),     // 20: whence.v1.StartIndexRequest
+	(*StartIndexResponse)(nil),    // 21: whence.v1.StartIndexResponse
+	(*DropIndexRequest)(nil),      // 22: whence.v1.DropIndexRequest
+	(*DropIndexResponse)(nil),     // 23: whence.v1.DropIndexResponse
+	(*PartitionDescription)(nil),  // 24: whence.v1.PartitionDescription
+	(*ReplicaDescription)(nil),    // 25: whence.v1.ReplicaDescription
+	(*IndexStatus)(nil),           // 26: whence.v1.IndexStatus
+	(*PreloadState)(nil),          // 27: whence.v1.PreloadState
+	(*TimestampHealth)(nil),       // 28: whence.v1.TimestampHealth
+	(*TimestampReport)(nil),       // 29: whence.v1.TimestampReport
+	(*UnusualRecords)(nil),        // 30: whence.v1.UnusualRecords
+	(*DamagedRange)(nil),          // 31: whence.v1.DamagedRange
+	(*SegmentDescription)(nil),    // 32: whence.v1.SegmentDescription
+	(*AppendRequest)(nil),         // 33: whence.v1.AppendRequest
+	(*AppendEntry)(nil),           // 34: whence.v1.AppendEntry
+	(*RecordData)(nil),            // 35: whence.v1.RecordData
+	(*RecordHeader)(nil),          // 36: whence.v1.RecordHeader
+	(*AppendResponse)(nil),        // 37: whence.v1.AppendResponse
+	(*AppendResult)(nil),          // 38: whence.v1.AppendResult
+	(*ReadRequest)(nil),           // 39: whence.v1.ReadRequest
+	(*ReadResponse)(nil),          // 40: whence.v1.ReadResponse
+	(*ReadRecord)(nil),            // 41: whence.v1.ReadRecord
+	(*DecodedData)(nil),           // 42: whence.v1.DecodedData
+	(*DecodeSettings)(nil),        // 43: whence.v1.DecodeSettings
+	(*InlineSchema)(nil),          // 44: whence.v1.InlineSchema
+	(*TrimLogRequest)(nil),        // 45: whence.v1.TrimLogRequest
+	(*TrimEntry)(nil),             // 46: whence.v1.TrimEntry
+	(*TrimLogResponse)(nil),       // 47: whence.v1.TrimLogResponse
+	(*TrimResult)(nil),            // 48: whence.v1.TrimResult
+	nil,                           // 49: whence.v1.CreateTopicRequest.ConfigEntry
+	nil,                           // 50: whence.v1.DescribeTopicResponse.ConfigEntry
+	nil,                           // 51: whence.v1.InlineSchema.ImportsEntry
+	(*PartitionError)(nil),        // 52: whence.v1.PartitionError
+	(*RecordInfo)(nil),            // 53: whence.v1.RecordInfo
+	(*OffsetRange)(nil),           // 54: whence.v1.OffsetRange
+	(IsolationLevel)(0),           // 55: whence.v1.IsolationLevel
+	(*LogBounds)(nil),             // 56: whence.v1.LogBounds
 }
 var file_whence_v1_log_service_proto_depIdxs = []int32{
-	46, // 0: whence.v1.CreateTopicRequest.config:type_name -> whence.v1.CreateTopicRequest.ConfigEntry
+	49, // 0: whence.v1.CreateTopicRequest.config:type_name -> whence.v1.CreateTopicRequest.ConfigEntry
 	13, // 1: whence.v1.CreateTopicResponse.topic:type_name -> whence.v1.TopicSummary
 	13, // 2: whence.v1.DeleteTopicResponse.topic:type_name -> whence.v1.TopicSummary
 	11, // 3: whence.v1.ListTopicsResponse.sources:type_name -> whence.v1.SourceInfo
@@ -3955,72 +4244,77 @@ var file_whence_v1_log_service_proto_depIdxs = []int32{
 	12, // 6: whence.v1.SourceInfo.downloads:type_name -> whence.v1.DownloadVolume
 	2,  // 7: whence.v1.DownloadVolume.purpose:type_name -> whence.v1.DownloadPurpose
 	14, // 8: whence.v1.TopicSummary.activity:type_name -> whence.v1.TopicActivity
-	13, // 9: whence.v1.DescribeTopicResponse.topic:type_name -> whence.v1.TopicSummary
-	47, // 10: whence.v1.DescribeTopicResponse.config:type_name -> whence.v1.DescribeTopicResponse.ConfigEntry
-	23, // 11: whence.v1.DescribeTopicResponse.partitions:type_name -> whence.v1.PartitionDescription
-	17, // 12: whence.v1.DescribeTopicResponse.index:type_name -> whence.v1.TopicIndex
-	18, // 13: whence.v1.TopicIndex.estimate:type_name -> whence.v1.DownloadEstimate
-	13, // 14: whence.v1.StartIndexResponse.topic:type_name -> whence.v1.TopicSummary
-	17, // 15: whence.v1.StartIndexResponse.index:type_name -> whence.v1.TopicIndex
-	13, // 16: whence.v1.DropIndexResponse.topic:type_name -> whence.v1.TopicSummary
-	27, // 17: whence.v1.PartitionDescription.timestamps:type_name -> whence.v1.TimestampHealth
-	30, // 18: whence.v1.PartitionDescription.damages:type_name -> whence.v1.DamagedRange
-	31, // 19: whence.v1.PartitionDescription.segments:type_name -> whence.v1.SegmentDescription
-	48, // 20: whence.v1.PartitionDescription.error:type_name -> whence.v1.PartitionError
-	26, // 21: whence.v1.PartitionDescription.preload:type_name -> whence.v1.PreloadState
-	28, // 22: whence.v1.PartitionDescription.timestamp_report:type_name -> whence.v1.TimestampReport
-	25, // 23: whence.v1.PartitionDescription.index:type_name -> whence.v1.IndexStatus
-	24, // 24: whence.v1.PartitionDescription.replicas:type_name -> whence.v1.ReplicaDescription
-	25, // 25: whence.v1.ReplicaDescription.index:type_name -> whence.v1.IndexStatus
-	3,  // 26: whence.v1.IndexStatus.state:type_name -> whence.v1.IndexState
-	29, // 27: whence.v1.TimestampReport.future:type_name -> whence.v1.UnusualRecords
-	29, // 28: whence.v1.TimestampReport.missing:type_name -> whence.v1.UnusualRecords
-	29, // 29: whence.v1.TimestampReport.disordered:type_name -> whence.v1.UnusualRecords
-	4,  // 30: whence.v1.TimestampReport.effects:type_name -> whence.v1.TimestampEffect
-	48, // 31: whence.v1.TimestampReport.error:type_name -> whence.v1.PartitionError
-	49, // 32: whence.v1.UnusualRecords.first:type_name -> whence.v1.RecordInfo
-	49, // 33: whence.v1.UnusualRecords.last:type_name -> whence.v1.RecordInfo
-	50, // 34: whence.v1.DamagedRange.range:type_name -> whence.v1.OffsetRange
-	33, // 35: whence.v1.AppendRequest.entries:type_name -> whence.v1.AppendEntry
-	34, // 36: whence.v1.AppendEntry.records:type_name -> whence.v1.RecordData
-	0,  // 37: whence.v1.AppendEntry.compression:type_name -> whence.v1.Compression
-	35, // 38: whence.v1.RecordData.headers:type_name -> whence.v1.RecordHeader
-	37, // 39: whence.v1.AppendResponse.results:type_name -> whence.v1.AppendResult
-	50, // 40: whence.v1.AppendResult.range:type_name -> whence.v1.OffsetRange
-	48, // 41: whence.v1.AppendResult.error:type_name -> whence.v1.PartitionError
-	51, // 42: whence.v1.ReadRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	40, // 43: whence.v1.ReadResponse.records:type_name -> whence.v1.ReadRecord
-	52, // 44: whence.v1.ReadResponse.bounds:type_name -> whence.v1.LogBounds
-	49, // 45: whence.v1.ReadRecord.info:type_name -> whence.v1.RecordInfo
-	35, // 46: whence.v1.ReadRecord.headers:type_name -> whence.v1.RecordHeader
-	41, // 47: whence.v1.ReadRecord.decoded_key:type_name -> whence.v1.DecodedData
-	41, // 48: whence.v1.ReadRecord.decoded_value:type_name -> whence.v1.DecodedData
-	43, // 49: whence.v1.TrimLogRequest.entries:type_name -> whence.v1.TrimEntry
-	45, // 50: whence.v1.TrimLogResponse.results:type_name -> whence.v1.TrimResult
-	48, // 51: whence.v1.TrimResult.error:type_name -> whence.v1.PartitionError
-	5,  // 52: whence.v1.LogService.CreateTopic:input_type -> whence.v1.CreateTopicRequest
-	7,  // 53: whence.v1.LogService.DeleteTopic:input_type -> whence.v1.DeleteTopicRequest
-	9,  // 54: whence.v1.LogService.ListTopics:input_type -> whence.v1.ListTopicsRequest
-	15, // 55: whence.v1.LogService.DescribeTopic:input_type -> whence.v1.DescribeTopicRequest
-	32, // 56: whence.v1.LogService.Append:input_type -> whence.v1.AppendRequest
-	38, // 57: whence.v1.LogService.Read:input_type -> whence.v1.ReadRequest
-	42, // 58: whence.v1.LogService.TrimLog:input_type -> whence.v1.TrimLogRequest
-	19, // 59: whence.v1.LogService.StartIndex:input_type -> whence.v1.StartIndexRequest
-	21, // 60: whence.v1.LogService.DropIndex:input_type -> whence.v1.DropIndexRequest
-	6,  // 61: whence.v1.LogService.CreateTopic:output_type -> whence.v1.CreateTopicResponse
-	8,  // 62: whence.v1.LogService.DeleteTopic:output_type -> whence.v1.DeleteTopicResponse
-	10, // 63: whence.v1.LogService.ListTopics:output_type -> whence.v1.ListTopicsResponse
-	16, // 64: whence.v1.LogService.DescribeTopic:output_type -> whence.v1.DescribeTopicResponse
-	36, // 65: whence.v1.LogService.Append:output_type -> whence.v1.AppendResponse
-	39, // 66: whence.v1.LogService.Read:output_type -> whence.v1.ReadResponse
-	44, // 67: whence.v1.LogService.TrimLog:output_type -> whence.v1.TrimLogResponse
-	20, // 68: whence.v1.LogService.StartIndex:output_type -> whence.v1.StartIndexResponse
-	22, // 69: whence.v1.LogService.DropIndex:output_type -> whence.v1.DropIndexResponse
-	61, // [61:70] is the sub-list for method output_type
-	52, // [52:61] is the sub-list for method input_type
-	52, // [52:52] is the sub-list for extension type_name
-	52, // [52:52] is the sub-list for extension extendee
-	0,  // [0:52] is the sub-list for field type_name
+	34, // 9: whence.v1.DescribeTopicRequest.trial_batch:type_name -> whence.v1.AppendEntry
+	13, // 10: whence.v1.DescribeTopicResponse.topic:type_name -> whence.v1.TopicSummary
+	50, // 11: whence.v1.DescribeTopicResponse.config:type_name -> whence.v1.DescribeTopicResponse.ConfigEntry
+	24, // 12: whence.v1.DescribeTopicResponse.partitions:type_name -> whence.v1.PartitionDescription
+	18, // 13: whence.v1.DescribeTopicResponse.index:type_name -> whence.v1.TopicIndex
+	17, // 14: whence.v1.DescribeTopicResponse.append_limits:type_name -> whence.v1.AppendLimits
+	19, // 15: whence.v1.TopicIndex.estimate:type_name -> whence.v1.DownloadEstimate
+	13, // 16: whence.v1.StartIndexResponse.topic:type_name -> whence.v1.TopicSummary
+	18, // 17: whence.v1.StartIndexResponse.index:type_name -> whence.v1.TopicIndex
+	13, // 18: whence.v1.DropIndexResponse.topic:type_name -> whence.v1.TopicSummary
+	28, // 19: whence.v1.PartitionDescription.timestamps:type_name -> whence.v1.TimestampHealth
+	31, // 20: whence.v1.PartitionDescription.damages:type_name -> whence.v1.DamagedRange
+	32, // 21: whence.v1.PartitionDescription.segments:type_name -> whence.v1.SegmentDescription
+	52, // 22: whence.v1.PartitionDescription.error:type_name -> whence.v1.PartitionError
+	27, // 23: whence.v1.PartitionDescription.preload:type_name -> whence.v1.PreloadState
+	29, // 24: whence.v1.PartitionDescription.timestamp_report:type_name -> whence.v1.TimestampReport
+	26, // 25: whence.v1.PartitionDescription.index:type_name -> whence.v1.IndexStatus
+	25, // 26: whence.v1.PartitionDescription.replicas:type_name -> whence.v1.ReplicaDescription
+	26, // 27: whence.v1.ReplicaDescription.index:type_name -> whence.v1.IndexStatus
+	3,  // 28: whence.v1.IndexStatus.state:type_name -> whence.v1.IndexState
+	30, // 29: whence.v1.TimestampReport.future:type_name -> whence.v1.UnusualRecords
+	30, // 30: whence.v1.TimestampReport.missing:type_name -> whence.v1.UnusualRecords
+	30, // 31: whence.v1.TimestampReport.disordered:type_name -> whence.v1.UnusualRecords
+	4,  // 32: whence.v1.TimestampReport.effects:type_name -> whence.v1.TimestampEffect
+	52, // 33: whence.v1.TimestampReport.error:type_name -> whence.v1.PartitionError
+	53, // 34: whence.v1.UnusualRecords.first:type_name -> whence.v1.RecordInfo
+	53, // 35: whence.v1.UnusualRecords.last:type_name -> whence.v1.RecordInfo
+	54, // 36: whence.v1.DamagedRange.range:type_name -> whence.v1.OffsetRange
+	34, // 37: whence.v1.AppendRequest.entries:type_name -> whence.v1.AppendEntry
+	35, // 38: whence.v1.AppendEntry.records:type_name -> whence.v1.RecordData
+	0,  // 39: whence.v1.AppendEntry.compression:type_name -> whence.v1.Compression
+	36, // 40: whence.v1.RecordData.headers:type_name -> whence.v1.RecordHeader
+	38, // 41: whence.v1.AppendResponse.results:type_name -> whence.v1.AppendResult
+	54, // 42: whence.v1.AppendResult.range:type_name -> whence.v1.OffsetRange
+	52, // 43: whence.v1.AppendResult.error:type_name -> whence.v1.PartitionError
+	55, // 44: whence.v1.ReadRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	43, // 45: whence.v1.ReadRequest.decode_settings:type_name -> whence.v1.DecodeSettings
+	41, // 46: whence.v1.ReadResponse.records:type_name -> whence.v1.ReadRecord
+	56, // 47: whence.v1.ReadResponse.bounds:type_name -> whence.v1.LogBounds
+	53, // 48: whence.v1.ReadRecord.info:type_name -> whence.v1.RecordInfo
+	36, // 49: whence.v1.ReadRecord.headers:type_name -> whence.v1.RecordHeader
+	42, // 50: whence.v1.ReadRecord.decoded_key:type_name -> whence.v1.DecodedData
+	42, // 51: whence.v1.ReadRecord.decoded_value:type_name -> whence.v1.DecodedData
+	44, // 52: whence.v1.DecodeSettings.value_schema:type_name -> whence.v1.InlineSchema
+	51, // 53: whence.v1.InlineSchema.imports:type_name -> whence.v1.InlineSchema.ImportsEntry
+	46, // 54: whence.v1.TrimLogRequest.entries:type_name -> whence.v1.TrimEntry
+	48, // 55: whence.v1.TrimLogResponse.results:type_name -> whence.v1.TrimResult
+	52, // 56: whence.v1.TrimResult.error:type_name -> whence.v1.PartitionError
+	5,  // 57: whence.v1.LogService.CreateTopic:input_type -> whence.v1.CreateTopicRequest
+	7,  // 58: whence.v1.LogService.DeleteTopic:input_type -> whence.v1.DeleteTopicRequest
+	9,  // 59: whence.v1.LogService.ListTopics:input_type -> whence.v1.ListTopicsRequest
+	15, // 60: whence.v1.LogService.DescribeTopic:input_type -> whence.v1.DescribeTopicRequest
+	33, // 61: whence.v1.LogService.Append:input_type -> whence.v1.AppendRequest
+	39, // 62: whence.v1.LogService.Read:input_type -> whence.v1.ReadRequest
+	45, // 63: whence.v1.LogService.TrimLog:input_type -> whence.v1.TrimLogRequest
+	20, // 64: whence.v1.LogService.StartIndex:input_type -> whence.v1.StartIndexRequest
+	22, // 65: whence.v1.LogService.DropIndex:input_type -> whence.v1.DropIndexRequest
+	6,  // 66: whence.v1.LogService.CreateTopic:output_type -> whence.v1.CreateTopicResponse
+	8,  // 67: whence.v1.LogService.DeleteTopic:output_type -> whence.v1.DeleteTopicResponse
+	10, // 68: whence.v1.LogService.ListTopics:output_type -> whence.v1.ListTopicsResponse
+	16, // 69: whence.v1.LogService.DescribeTopic:output_type -> whence.v1.DescribeTopicResponse
+	37, // 70: whence.v1.LogService.Append:output_type -> whence.v1.AppendResponse
+	40, // 71: whence.v1.LogService.Read:output_type -> whence.v1.ReadResponse
+	47, // 72: whence.v1.LogService.TrimLog:output_type -> whence.v1.TrimLogResponse
+	21, // 73: whence.v1.LogService.StartIndex:output_type -> whence.v1.StartIndexResponse
+	23, // 74: whence.v1.LogService.DropIndex:output_type -> whence.v1.DropIndexResponse
+	66, // [66:75] is the sub-list for method output_type
+	57, // [57:66] is the sub-list for method input_type
+	57, // [57:57] is the sub-list for extension type_name
+	57, // [57:57] is the sub-list for extension extendee
+	0,  // [0:57] is the sub-list for field type_name
 }
 
 func init() { file_whence_v1_log_service_proto_init() }
@@ -4034,27 +4328,27 @@ func file_whence_v1_log_service_proto_init() {
 	file_whence_v1_log_service_proto_msgTypes[9].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[10].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[11].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[12].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[14].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[18].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[13].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[15].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[19].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[20].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[22].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[21].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[23].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[26].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[29].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[24].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[27].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[30].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[33].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[35].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[38].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[40].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[31].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[34].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[36].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[41].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[43].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_whence_v1_log_service_proto_rawDesc), len(file_whence_v1_log_service_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   43,
+			NumMessages:   47,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

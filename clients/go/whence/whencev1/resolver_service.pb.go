@@ -858,8 +858,10 @@ type TimestampColumns struct {
 	Bounded []*IndexedBound `protobuf:"bytes,15,rep,name=bounded,proto3" json:"bounded,omitempty"`
 	// The ages of the last compaction checks. Empty if no result has one.
 	CompactionCheckAgeMs []int64 `protobuf:"zigzag64,16,rep,packed,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3" json:"compaction_check_age_ms,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// The records that match no time. Empty if every count is 0.
+	UntimedCount  []int64 `protobuf:"zigzag64,17,rep,packed,name=untimed_count,json=untimedCount,proto3" json:"untimed_count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TimestampColumns) Reset() {
@@ -1004,6 +1006,13 @@ func (x *TimestampColumns) GetCompactionCheckAgeMs() []int64 {
 	return nil
 }
 
+func (x *TimestampColumns) GetUntimedCount() []int64 {
+	if x != nil {
+		return x.UntimedCount
+	}
+	return nil
+}
+
 // The error of one element of TimestampColumns.
 type IndexedError struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1130,8 +1139,10 @@ type TimestampAnswer struct {
 	// The record timestamp minus the target, in milliseconds. Set for FOUND with a time-based
 	// position.
 	DistanceMs *int64 `protobuf:"varint,6,opt,name=distance_ms,json=distanceMs,proto3,oneof" json:"distance_ms,omitempty"`
-	// Whether deleted records could have changed the result: the log start offset is above 0 and the
-	// result is at the start of the log.
+	// Whether deleted records could have changed the result. For at_or_after and max_timestamp, a
+	// deleted record may have been at or after the time; WindowAnswer.start_cut explains what the
+	// server can know about that. For at_or_before and all_after, records were deleted and no
+	// remaining record is older than the target.
 	StartCut bool `protobuf:"varint,7,opt,name=start_cut,json=startCut,proto3" json:"start_cut,omitempty"`
 	// Whether the record timestamp is later than the server time.
 	FutureTimestamp bool `protobuf:"varint,8,opt,name=future_timestamp,json=futureTimestamp,proto3" json:"future_timestamp,omitempty"`
@@ -1153,8 +1164,12 @@ type TimestampAnswer struct {
 	// was last compared with the leader. Records that Kafka has removed since then are still included.
 	// The largest int64 means that there has been no check since the server started.
 	CompactionCheckAgeMs *int64 `protobuf:"varint,14,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// The partition's records that match no time, because they have no timestamp or no usable event
+	// time. Counts only indexed records, including those of aborted and open transactions.
+	// 0 for positions that do not depend on timestamps.
+	UntimedCount  int64 `protobuf:"varint,15,opt,name=untimed_count,json=untimedCount,proto3" json:"untimed_count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TimestampAnswer) Reset() {
@@ -1281,6 +1296,13 @@ func (x *TimestampAnswer) GetBounded() *BoundedResult {
 func (x *TimestampAnswer) GetCompactionCheckAgeMs() int64 {
 	if x != nil && x.CompactionCheckAgeMs != nil {
 		return *x.CompactionCheckAgeMs
+	}
+	return 0
+}
+
+func (x *TimestampAnswer) GetUntimedCount() int64 {
+	if x != nil {
+		return x.UntimedCount
 	}
 	return 0
 }
@@ -2387,8 +2409,11 @@ type WindowAnswer struct {
 	LastRecord *RecordInfo `protobuf:"bytes,7,opt,name=last_record,json=lastRecord,proto3" json:"last_record,omitempty"`
 	// The log bounds at the time of the lookup. Unset if the lookup failed.
 	Bounds *LogBounds `protobuf:"bytes,8,opt,name=bounds,proto3" json:"bounds,omitempty"`
-	// Whether deleted records could have been in the window: the log start offset is above 0 and the
-	// result is at the start of the log.
+	// Whether deleted records could have been in the window, for any outcome: the window starts at or
+	// before their largest timestamp. The server knows that timestamp for the deleted records that it
+	// has seen, and otherwise estimates it from the first 1,000 remaining offsets, allowing for late
+	// records. The estimate misses a deleted record that was further ahead of its successors than
+	// those offsets suggest. Compaction is not covered. See docs/lookup-semantics.md.
 	StartCut bool `protobuf:"varint,9,opt,name=start_cut,json=startCut,proto3" json:"start_cut,omitempty"`
 	// The data that the result was computed from.
 	Origin Origin `protobuf:"varint,10,opt,name=origin,proto3,enum=whence.v1.Origin" json:"origin,omitempty"`
@@ -2402,8 +2427,11 @@ type WindowAnswer struct {
 	// was last compared with the leader. Records that Kafka has removed since then are still included.
 	// The largest int64 means that there has been no check since the server started.
 	CompactionCheckAgeMs *int64 `protobuf:"varint,14,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// The partition's records that match no time, because they have no timestamp or no usable event
+	// time. Counts only indexed records, including those of aborted and open transactions.
+	UntimedCount  int64 `protobuf:"varint,15,opt,name=untimed_count,json=untimedCount,proto3" json:"untimed_count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *WindowAnswer) Reset() {
@@ -2530,6 +2558,13 @@ func (x *WindowAnswer) GetBounded() *BoundedResult {
 func (x *WindowAnswer) GetCompactionCheckAgeMs() int64 {
 	if x != nil && x.CompactionCheckAgeMs != nil {
 		return *x.CompactionCheckAgeMs
+	}
+	return 0
+}
+
+func (x *WindowAnswer) GetUntimedCount() int64 {
+	if x != nil {
+		return x.UntimedCount
 	}
 	return 0
 }
@@ -3034,7 +3069,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x15partition_list_age_ms\x18\t \x01(\x03H\x02R\x12partitionListAgeMs\x88\x01\x01B\x16\n" +
 	"\x14_target_timestamp_msB\x12\n" +
 	"\x10_partition_countB\x18\n" +
-	"\x16_partition_list_age_ms\"\x9a\x05\n" +
+	"\x16_partition_list_age_ms\"\xbf\x05\n" +
 	"\x10TimestampColumns\x12\x1c\n" +
 	"\tpartition\x18\x01 \x03(\x05R\tpartition\x12,\n" +
 	"\aoutcome\x18\x02 \x03(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12\x16\n" +
@@ -3053,13 +3088,14 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\fstaleness_ms\x18\r \x03(\x12R\vstalenessMs\x12/\n" +
 	"\x06errors\x18\x0e \x03(\v2\x17.whence.v1.IndexedErrorR\x06errors\x121\n" +
 	"\abounded\x18\x0f \x03(\v2\x17.whence.v1.IndexedBoundR\abounded\x125\n" +
-	"\x17compaction_check_age_ms\x18\x10 \x03(\x12R\x14compactionCheckAgeMs\"U\n" +
+	"\x17compaction_check_age_ms\x18\x10 \x03(\x12R\x14compactionCheckAgeMs\x12#\n" +
+	"\runtimed_count\x18\x11 \x03(\x12R\funtimedCount\"U\n" +
 	"\fIndexedError\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x05R\x05index\x12/\n" +
 	"\x05error\x18\x02 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"X\n" +
 	"\fIndexedBound\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x05R\x05index\x122\n" +
-	"\abounded\x18\x02 \x01(\v2\x18.whence.v1.BoundedResultR\abounded\"\xc3\x05\n" +
+	"\abounded\x18\x02 \x01(\v2\x18.whence.v1.BoundedResultR\abounded\"\xe8\x05\n" +
 	"\x0fTimestampAnswer\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12\x1b\n" +
@@ -3076,7 +3112,8 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\fstaleness_ms\x18\v \x01(\x03H\x03R\vstalenessMs\x88\x01\x01\x12/\n" +
 	"\x05error\x18\f \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x122\n" +
 	"\abounded\x18\r \x01(\v2\x18.whence.v1.BoundedResultR\abounded\x12:\n" +
-	"\x17compaction_check_age_ms\x18\x0e \x01(\x03H\x04R\x14compactionCheckAgeMs\x88\x01\x01B\t\n" +
+	"\x17compaction_check_age_ms\x18\x0e \x01(\x03H\x04R\x14compactionCheckAgeMs\x88\x01\x01\x12#\n" +
+	"\runtimed_count\x18\x0f \x01(\x03R\funtimedCountB\t\n" +
 	"\a_offsetB\x0e\n" +
 	"\f_distance_msB\x12\n" +
 	"\x10_boundary_offsetB\x0f\n" +
@@ -3175,7 +3212,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x05error\x18\a \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x126\n" +
 	"\x15partition_list_age_ms\x18\b \x01(\x03H\x01R\x12partitionListAgeMs\x88\x01\x01B\x12\n" +
 	"\x10_partition_countB\x18\n" +
-	"\x16_partition_list_age_ms\"\xae\x05\n" +
+	"\x16_partition_list_age_ms\"\xd3\x05\n" +
 	"\fWindowAnswer\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12,\n" +
@@ -3192,7 +3229,8 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\fstaleness_ms\x18\v \x01(\x03H\x00R\vstalenessMs\x88\x01\x01\x12/\n" +
 	"\x05error\x18\f \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x122\n" +
 	"\abounded\x18\r \x01(\v2\x18.whence.v1.BoundedResultR\abounded\x12:\n" +
-	"\x17compaction_check_age_ms\x18\x0e \x01(\x03H\x01R\x14compactionCheckAgeMs\x88\x01\x01B\x0f\n" +
+	"\x17compaction_check_age_ms\x18\x0e \x01(\x03H\x01R\x14compactionCheckAgeMs\x88\x01\x01\x12#\n" +
+	"\runtimed_count\x18\x0f \x01(\x03R\funtimedCountB\x0f\n" +
 	"\r_staleness_msB\x1a\n" +
 	"\x18_compaction_check_age_ms\"\xef\x01\n" +
 	"\x14ResolveOffsetRequest\x12\x16\n" +

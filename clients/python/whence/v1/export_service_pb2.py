@@ -16,7 +16,7 @@ from whence.v1 import common_pb2 as whence_dot_v1_dot_common__pb2
 from whence.v1 import log_service_pb2 as whence_dot_v1_dot_log__service__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1ewhence/v1/export_service.proto\x12\twhence.v1\x1a\x16whence/v1/common.proto\x1a\x1bwhence/v1/log_service.proto\"\x83\x03\n\x14\x45xportRecordsRequest\x12\x0e\n\x06source\x18\x01 \x01(\t\x12\x32\n\x0fisolation_level\x18\x02 \x01(\x0e\x32\x19.whence.v1.IsolationLevel\x12&\n\x06ranges\x18\x03 \x03(\x0b\x32\x16.whence.v1.ExportRange\x12\x14\n\x07\x66rom_ms\x18\x04 \x01(\x03H\x00\x88\x01\x01\x12\x12\n\x05to_ms\x18\x05 \x01(\x03H\x01\x88\x01\x01\x12\x10\n\x03key\x18\x06 \x01(\x0cH\x02\x88\x01\x01\x12\x15\n\x08\x63ontains\x18\x07 \x01(\x0cH\x03\x88\x01\x01\x12\x12\n\x05limit\x18\x08 \x01(\x03H\x04\x88\x01\x01\x12\x0e\n\x06\x64\x65\x63ode\x18\t \x01(\x08\x12\x15\n\rkeep_raw_keys\x18\n \x01(\x08\x12(\n\x07headers\x18\x0b \x03(\x0b\x32\x17.whence.v1.RecordHeader\x12\x12\n\nevent_time\x18\x0c \x01(\tB\n\n\x08_from_msB\x08\n\x06_to_msB\x06\n\x04_keyB\x0b\n\t_containsB\x08\n\x06_limit\"k\n\x0b\x45xportRange\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x10\n\x08topic_id\x18\x02 \x01(\t\x12\x11\n\tpartition\x18\x03 \x01(\x05\x12\x14\n\x0cstart_offset\x18\x04 \x01(\x03\x12\x12\n\nend_offset\x18\x05 \x01(\x03\"\xef\x01\n\x15\x45xportRecordsResponse\x12&\n\x06\x63hunks\x18\x01 \x03(\x0b\x32\x16.whence.v1.ExportChunk\x12\x0f\n\x07\x64\x65\x63oded\x18\x02 \x01(\x08\x12\x18\n\x10headers_filtered\x18\x03 \x01(\x08\x12!\n\x19undecodable_omitted_count\x18\x04 \x01(\x03\x12\x1a\n\x12\x65vent_time_applied\x18\x05 \x01(\x08\x12 \n\x18without_event_time_count\x18\x06 \x01(\x03\x12\"\n\x1awithout_event_time_example\x18\x07 \x01(\t\"_\n\x0b\x45xportChunk\x12\x13\n\x0brange_index\x18\x01 \x01(\x05\x12&\n\x07records\x18\x02 \x03(\x0b\x32\x15.whence.v1.ReadRecord\x12\x13\n\x0bnext_offset\x18\x03 \x01(\x03\x32\x65\n\rExportService\x12T\n\rExportRecords\x12\x1f.whence.v1.ExportRecordsRequest\x1a .whence.v1.ExportRecordsResponse0\x01\x42\x10\n\x0cio.whence.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1ewhence/v1/export_service.proto\x12\twhence.v1\x1a\x16whence/v1/common.proto\x1a\x1bwhence/v1/log_service.proto\"\xde\x03\n\x14\x45xportRecordsRequest\x12\x0e\n\x06source\x18\x01 \x01(\t\x12\x32\n\x0fisolation_level\x18\x02 \x01(\x0e\x32\x19.whence.v1.IsolationLevel\x12&\n\x06ranges\x18\x03 \x03(\x0b\x32\x16.whence.v1.ExportRange\x12\x14\n\x07\x66rom_ms\x18\x04 \x01(\x03H\x00\x88\x01\x01\x12\x12\n\x05to_ms\x18\x05 \x01(\x03H\x01\x88\x01\x01\x12\x10\n\x03key\x18\x06 \x01(\x0cH\x02\x88\x01\x01\x12\x15\n\x08\x63ontains\x18\x07 \x01(\x0cH\x03\x88\x01\x01\x12\x12\n\x05limit\x18\x08 \x01(\x03H\x04\x88\x01\x01\x12\x0e\n\x06\x64\x65\x63ode\x18\t \x01(\x08\x12\x15\n\rkeep_raw_keys\x18\n \x01(\x08\x12(\n\x07headers\x18\x0b \x03(\x0b\x32\x17.whence.v1.RecordHeader\x12\x12\n\nevent_time\x18\x0c \x01(\t\x12%\n\x05where\x18\r \x03(\x0b\x32\x16.whence.v1.FieldFilter\x12\x32\n\x0f\x64\x65\x63ode_settings\x18\x0e \x01(\x0b\x32\x19.whence.v1.DecodeSettingsB\n\n\x08_from_msB\x08\n\x06_to_msB\x06\n\x04_keyB\x0b\n\t_containsB\x08\n\x06_limit\"-\n\x0b\x46ieldFilter\x12\x0f\n\x07pointer\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t\"\xa1\x01\n\x0b\x45xportRange\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x10\n\x08topic_id\x18\x02 \x01(\t\x12\x11\n\tpartition\x18\x03 \x01(\x05\x12\x14\n\x0cstart_offset\x18\x04 \x01(\x03\x12\x12\n\nend_offset\x18\x05 \x01(\x03\x12\x1e\n\x11last_leader_epoch\x18\x06 \x01(\x05H\x00\x88\x01\x01\x42\x14\n\x12_last_leader_epoch\"\xcf\x02\n\x15\x45xportRecordsResponse\x12&\n\x06\x63hunks\x18\x01 \x03(\x0b\x32\x16.whence.v1.ExportChunk\x12\x0f\n\x07\x64\x65\x63oded\x18\x02 \x01(\x08\x12\x18\n\x10headers_filtered\x18\x03 \x01(\x08\x12!\n\x19undecodable_omitted_count\x18\x04 \x01(\x03\x12\x1a\n\x12\x65vent_time_applied\x18\x05 \x01(\x08\x12 \n\x18without_event_time_count\x18\x06 \x01(\x03\x12\"\n\x1awithout_event_time_example\x18\x07 \x01(\t\x12\'\n\x06\x63ounts\x18\x08 \x01(\x0b\x32\x17.whence.v1.ExportCounts\x12\x14\n\x0cthrottled_ms\x18\t \x01(\x03\x12\x1f\n\x17\x64\x65\x63ode_settings_applied\x18\n \x01(\x08\"l\n\x0c\x45xportCounts\x12\x10\n\x08\x65xamined\x18\x01 \x01(\x03\x12\x10\n\x08not_json\x18\x02 \x01(\x03\x12\x0c\n\x04json\x18\x03 \x01(\x03\x12\x12\n\nwith_field\x18\x04 \x03(\x03\x12\x16\n\x0eoutside_window\x18\x05 \x01(\x03\"\x95\x01\n\x0b\x45xportChunk\x12\x13\n\x0brange_index\x18\x01 \x01(\x05\x12&\n\x07records\x18\x02 \x03(\x0b\x32\x15.whence.v1.ReadRecord\x12\x13\n\x0bnext_offset\x18\x03 \x01(\x03\x12\x1e\n\x11last_leader_epoch\x18\x04 \x01(\x05H\x00\x88\x01\x01\x42\x14\n\x12_last_leader_epoch\"\x91\x01\n\x10GetSchemaRequest\x12\x0e\n\x06source\x18\x01 \x01(\t\x12\r\n\x05topic\x18\x02 \x01(\t\x12\x14\n\x0corigin_topic\x18\x03 \x01(\t\x12\x0e\n\x06is_key\x18\x04 \x01(\x08\x12\x0e\n\x06prefix\x18\x05 \x01(\x0c\x12(\n\x07headers\x18\x06 \x03(\x0b\x32\x17.whence.v1.RecordHeader\"\x9c\x01\n\x11GetSchemaResponse\x12\x0c\n\x04type\x18\x01 \x01(\t\x12\x0c\n\x04text\x18\x02 \x01(\t\x12.\n\nreferences\x18\x03 \x03(\x0b\x32\x1a.whence.v1.SchemaReference\x12\x11\n\tschema_id\x18\x04 \x01(\x05\x12\x13\n\x0bschema_guid\x18\x05 \x01(\t\x12\x13\n\x0b\x61picurio_id\x18\x06 \x01(\x08\"-\n\x0fSchemaReference\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0c\n\x04text\x18\x02 \x01(\t2\xad\x01\n\rExportService\x12T\n\rExportRecords\x12\x1f.whence.v1.ExportRecordsRequest\x1a .whence.v1.ExportRecordsResponse0\x01\x12\x46\n\tGetSchema\x12\x1b.whence.v1.GetSchemaRequest\x1a\x1c.whence.v1.GetSchemaResponseB\x10\n\x0cio.whence.v1P\x01\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -25,13 +25,23 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._options = None
   _globals['DESCRIPTOR']._serialized_options = b'\n\014io.whence.v1P\001'
   _globals['_EXPORTRECORDSREQUEST']._serialized_start=99
-  _globals['_EXPORTRECORDSREQUEST']._serialized_end=486
-  _globals['_EXPORTRANGE']._serialized_start=488
-  _globals['_EXPORTRANGE']._serialized_end=595
-  _globals['_EXPORTRECORDSRESPONSE']._serialized_start=598
-  _globals['_EXPORTRECORDSRESPONSE']._serialized_end=837
-  _globals['_EXPORTCHUNK']._serialized_start=839
-  _globals['_EXPORTCHUNK']._serialized_end=934
-  _globals['_EXPORTSERVICE']._serialized_start=936
-  _globals['_EXPORTSERVICE']._serialized_end=1037
+  _globals['_EXPORTRECORDSREQUEST']._serialized_end=577
+  _globals['_FIELDFILTER']._serialized_start=579
+  _globals['_FIELDFILTER']._serialized_end=624
+  _globals['_EXPORTRANGE']._serialized_start=627
+  _globals['_EXPORTRANGE']._serialized_end=788
+  _globals['_EXPORTRECORDSRESPONSE']._serialized_start=791
+  _globals['_EXPORTRECORDSRESPONSE']._serialized_end=1126
+  _globals['_EXPORTCOUNTS']._serialized_start=1128
+  _globals['_EXPORTCOUNTS']._serialized_end=1236
+  _globals['_EXPORTCHUNK']._serialized_start=1239
+  _globals['_EXPORTCHUNK']._serialized_end=1388
+  _globals['_GETSCHEMAREQUEST']._serialized_start=1391
+  _globals['_GETSCHEMAREQUEST']._serialized_end=1536
+  _globals['_GETSCHEMARESPONSE']._serialized_start=1539
+  _globals['_GETSCHEMARESPONSE']._serialized_end=1695
+  _globals['_SCHEMAREFERENCE']._serialized_start=1697
+  _globals['_SCHEMAREFERENCE']._serialized_end=1742
+  _globals['_EXPORTSERVICE']._serialized_start=1745
+  _globals['_EXPORTSERVICE']._serialized_end=1918
 # @@protoc_insertion_point(module_scope)

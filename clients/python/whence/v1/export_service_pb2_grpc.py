@@ -20,6 +20,11 @@ class ExportServiceStub(object):
                 request_serializer=whence_dot_v1_dot_export__service__pb2.ExportRecordsRequest.SerializeToString,
                 response_deserializer=whence_dot_v1_dot_export__service__pb2.ExportRecordsResponse.FromString,
                 )
+        self.GetSchema = channel.unary_unary(
+                '/whence.v1.ExportService/GetSchema',
+                request_serializer=whence_dot_v1_dot_export__service__pb2.GetSchemaRequest.SerializeToString,
+                response_deserializer=whence_dot_v1_dot_export__service__pb2.GetSchemaResponse.FromString,
+                )
 
 
 class ExportServiceServicer(object):
@@ -36,6 +41,16 @@ class ExportServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def GetSchema(self, request, context):
+        """Returns the schema of a key or value from the source's Schema Registry, so that a client can
+        encode an edited record. Needs the write permission on `topic` and read-records on
+        `origin_topic`. Fails with UNSUPPORTED if the source has no registry, with INVALID_ARGUMENT if
+        the registry lacks the schema, and with REGISTRY_UNAVAILABLE if it cannot be reached.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_ExportServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -43,6 +58,11 @@ def add_ExportServiceServicer_to_server(servicer, server):
                     servicer.ExportRecords,
                     request_deserializer=whence_dot_v1_dot_export__service__pb2.ExportRecordsRequest.FromString,
                     response_serializer=whence_dot_v1_dot_export__service__pb2.ExportRecordsResponse.SerializeToString,
+            ),
+            'GetSchema': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetSchema,
+                    request_deserializer=whence_dot_v1_dot_export__service__pb2.GetSchemaRequest.FromString,
+                    response_serializer=whence_dot_v1_dot_export__service__pb2.GetSchemaResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -69,5 +89,22 @@ class ExportService(object):
         return grpc.experimental.unary_stream(request, target, '/whence.v1.ExportService/ExportRecords',
             whence_dot_v1_dot_export__service__pb2.ExportRecordsRequest.SerializeToString,
             whence_dot_v1_dot_export__service__pb2.ExportRecordsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetSchema(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/whence.v1.ExportService/GetSchema',
+            whence_dot_v1_dot_export__service__pb2.GetSchemaRequest.SerializeToString,
+            whence_dot_v1_dot_export__service__pb2.GetSchemaResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

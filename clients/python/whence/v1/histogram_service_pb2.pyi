@@ -60,7 +60,7 @@ class GetHistogramResponse(_message.Message):
     def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., bucket_ms: _Optional[int] = ..., totals: _Optional[_Iterable[int]] = ..., incomplete_buckets: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[PartitionHistogram, _Mapping]]] = ..., partition_list_age_ms: _Optional[int] = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class PartitionHistogram(_message.Message):
-    __slots__ = ("partition", "counts", "unindexed_buckets", "unindexed", "bounds", "origin", "staleness_ms", "error", "compaction_check_age_ms")
+    __slots__ = ("partition", "counts", "unindexed_buckets", "unindexed", "bounds", "origin", "staleness_ms", "error", "compaction_check_age_ms", "start_cut", "untimed_count")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
     UNINDEXED_BUCKETS_FIELD_NUMBER: _ClassVar[int]
@@ -70,6 +70,8 @@ class PartitionHistogram(_message.Message):
     STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    START_CUT_FIELD_NUMBER: _ClassVar[int]
+    UNTIMED_COUNT_FIELD_NUMBER: _ClassVar[int]
     partition: int
     counts: _containers.RepeatedScalarFieldContainer[int]
     unindexed_buckets: int
@@ -79,4 +81,6 @@ class PartitionHistogram(_message.Message):
     staleness_ms: int
     error: _common_pb2.PartitionError
     compaction_check_age_ms: int
-    def __init__(self, partition: _Optional[int] = ..., counts: _Optional[_Iterable[int]] = ..., unindexed_buckets: _Optional[int] = ..., unindexed: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
+    start_cut: bool
+    untimed_count: int
+    def __init__(self, partition: _Optional[int] = ..., counts: _Optional[_Iterable[int]] = ..., unindexed_buckets: _Optional[int] = ..., unindexed: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., start_cut: bool = ..., untimed_count: _Optional[int] = ...) -> None: ...

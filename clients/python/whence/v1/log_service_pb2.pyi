@@ -196,7 +196,7 @@ class TopicActivity(_message.Message):
     def __init__(self, as_of_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ..., recent_offset_count: _Optional[int] = ..., recent_span_ms: _Optional[int] = ..., empty: bool = ...) -> None: ...
 
 class DescribeTopicRequest(_message.Message):
-    __slots__ = ("source", "topic", "partitions", "include_segments", "include_timestamp_report", "check_writable", "include_index_estimate", "estimate_from_ms", "include_time_range")
+    __slots__ = ("source", "topic", "partitions", "include_segments", "include_timestamp_report", "check_writable", "include_index_estimate", "estimate_from_ms", "include_time_range", "trial_batch")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
@@ -206,6 +206,7 @@ class DescribeTopicRequest(_message.Message):
     INCLUDE_INDEX_ESTIMATE_FIELD_NUMBER: _ClassVar[int]
     ESTIMATE_FROM_MS_FIELD_NUMBER: _ClassVar[int]
     INCLUDE_TIME_RANGE_FIELD_NUMBER: _ClassVar[int]
+    TRIAL_BATCH_FIELD_NUMBER: _ClassVar[int]
     source: str
     topic: str
     partitions: _containers.RepeatedScalarFieldContainer[int]
@@ -215,10 +216,11 @@ class DescribeTopicRequest(_message.Message):
     include_index_estimate: bool
     estimate_from_ms: int
     include_time_range: bool
-    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., include_segments: bool = ..., include_timestamp_report: bool = ..., check_writable: bool = ..., include_index_estimate: bool = ..., estimate_from_ms: _Optional[int] = ..., include_time_range: bool = ...) -> None: ...
+    trial_batch: AppendEntry
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., include_segments: bool = ..., include_timestamp_report: bool = ..., check_writable: bool = ..., include_index_estimate: bool = ..., estimate_from_ms: _Optional[int] = ..., include_time_range: bool = ..., trial_batch: _Optional[_Union[AppendEntry, _Mapping]] = ...) -> None: ...
 
 class DescribeTopicResponse(_message.Message):
-    __slots__ = ("topic", "config", "partitions", "index", "first_timestamp_ms", "max_timestamp_ms")
+    __slots__ = ("topic", "config", "partitions", "index", "first_timestamp_ms", "max_timestamp_ms", "append_limits", "trial_batch_bytes")
     class ConfigEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -232,13 +234,27 @@ class DescribeTopicResponse(_message.Message):
     INDEX_FIELD_NUMBER: _ClassVar[int]
     FIRST_TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
     MAX_TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    APPEND_LIMITS_FIELD_NUMBER: _ClassVar[int]
+    TRIAL_BATCH_BYTES_FIELD_NUMBER: _ClassVar[int]
     topic: TopicSummary
     config: _containers.ScalarMap[str, str]
     partitions: _containers.RepeatedCompositeFieldContainer[PartitionDescription]
     index: TopicIndex
     first_timestamp_ms: int
     max_timestamp_ms: int
-    def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ..., config: _Optional[_Mapping[str, str]] = ..., partitions: _Optional[_Iterable[_Union[PartitionDescription, _Mapping]]] = ..., index: _Optional[_Union[TopicIndex, _Mapping]] = ..., first_timestamp_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ...) -> None: ...
+    append_limits: AppendLimits
+    trial_batch_bytes: int
+    def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ..., config: _Optional[_Mapping[str, str]] = ..., partitions: _Optional[_Iterable[_Union[PartitionDescription, _Mapping]]] = ..., index: _Optional[_Union[TopicIndex, _Mapping]] = ..., first_timestamp_ms: _Optional[int] = ..., max_timestamp_ms: _Optional[int] = ..., append_limits: _Optional[_Union[AppendLimits, _Mapping]] = ..., trial_batch_bytes: _Optional[int] = ...) -> None: ...
+
+class AppendLimits(_message.Message):
+    __slots__ = ("max_request_bytes", "max_record_count", "max_entry_count")
+    MAX_REQUEST_BYTES_FIELD_NUMBER: _ClassVar[int]
+    MAX_RECORD_COUNT_FIELD_NUMBER: _ClassVar[int]
+    MAX_ENTRY_COUNT_FIELD_NUMBER: _ClassVar[int]
+    max_request_bytes: int
+    max_record_count: int
+    max_entry_count: int
+    def __init__(self, max_request_bytes: _Optional[int] = ..., max_record_count: _Optional[int] = ..., max_entry_count: _Optional[int] = ...) -> None: ...
 
 class TopicIndex(_message.Message):
     __slots__ = ("started", "from_ms", "pinned", "expires_ms", "max_backfill_bytes", "estimate")
@@ -495,10 +511,12 @@ class RecordHeader(_message.Message):
     def __init__(self, key: _Optional[str] = ..., value: _Optional[bytes] = ...) -> None: ...
 
 class AppendResponse(_message.Message):
-    __slots__ = ("results",)
+    __slots__ = ("results", "throttle_time_ms")
     RESULTS_FIELD_NUMBER: _ClassVar[int]
+    THROTTLE_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     results: _containers.RepeatedCompositeFieldContainer[AppendResult]
-    def __init__(self, results: _Optional[_Iterable[_Union[AppendResult, _Mapping]]] = ...) -> None: ...
+    throttle_time_ms: int
+    def __init__(self, results: _Optional[_Iterable[_Union[AppendResult, _Mapping]]] = ..., throttle_time_ms: _Optional[int] = ...) -> None: ...
 
 class AppendResult(_message.Message):
     __slots__ = ("topic", "partition", "range", "error")
@@ -513,7 +531,7 @@ class AppendResult(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
 
 class ReadRequest(_message.Message):
-    __slots__ = ("source", "topic", "partition", "offset", "max_records", "max_bytes", "isolation_level", "decode", "keep_raw_keys", "event_time")
+    __slots__ = ("source", "topic", "partition", "offset", "max_records", "max_bytes", "isolation_level", "decode", "keep_raw_keys", "decode_settings", "event_time")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
@@ -523,6 +541,7 @@ class ReadRequest(_message.Message):
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     DECODE_FIELD_NUMBER: _ClassVar[int]
     KEEP_RAW_KEYS_FIELD_NUMBER: _ClassVar[int]
+    DECODE_SETTINGS_FIELD_NUMBER: _ClassVar[int]
     EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     source: str
     topic: str
@@ -533,22 +552,25 @@ class ReadRequest(_message.Message):
     isolation_level: _common_pb2.IsolationLevel
     decode: bool
     keep_raw_keys: bool
+    decode_settings: DecodeSettings
     event_time: str
-    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., max_records: _Optional[int] = ..., max_bytes: _Optional[int] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., decode: bool = ..., keep_raw_keys: bool = ..., event_time: _Optional[str] = ...) -> None: ...
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., max_records: _Optional[int] = ..., max_bytes: _Optional[int] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., decode: bool = ..., keep_raw_keys: bool = ..., decode_settings: _Optional[_Union[DecodeSettings, _Mapping]] = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class ReadResponse(_message.Message):
-    __slots__ = ("records", "bounds", "next_offset", "decoded", "event_time")
+    __slots__ = ("records", "bounds", "next_offset", "decoded", "decode_settings_applied", "event_time")
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     BOUNDS_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
     DECODED_FIELD_NUMBER: _ClassVar[int]
+    DECODE_SETTINGS_APPLIED_FIELD_NUMBER: _ClassVar[int]
     EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     records: _containers.RepeatedCompositeFieldContainer[ReadRecord]
     bounds: _common_pb2.LogBounds
     next_offset: int
     decoded: bool
+    decode_settings_applied: bool
     event_time: str
-    def __init__(self, records: _Optional[_Iterable[_Union[ReadRecord, _Mapping]]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., next_offset: _Optional[int] = ..., decoded: bool = ..., event_time: _Optional[str] = ...) -> None: ...
+    def __init__(self, records: _Optional[_Iterable[_Union[ReadRecord, _Mapping]]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., next_offset: _Optional[int] = ..., decoded: bool = ..., decode_settings_applied: bool = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class ReadRecord(_message.Message):
     __slots__ = ("info", "key", "value", "headers", "decoded_key", "decoded_value", "event_time_ms", "event_time_problem")
@@ -571,16 +593,45 @@ class ReadRecord(_message.Message):
     def __init__(self, info: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., key: _Optional[bytes] = ..., value: _Optional[bytes] = ..., headers: _Optional[_Iterable[_Union[RecordHeader, _Mapping]]] = ..., decoded_key: _Optional[_Union[DecodedData, _Mapping]] = ..., decoded_value: _Optional[_Union[DecodedData, _Mapping]] = ..., event_time_ms: _Optional[int] = ..., event_time_problem: _Optional[str] = ...) -> None: ...
 
 class DecodedData(_message.Message):
-    __slots__ = ("json", "schema_id", "schema_guid", "error")
+    __slots__ = ("json", "schema_id", "schema_guid", "error", "message_type", "prefix")
     JSON_FIELD_NUMBER: _ClassVar[int]
     SCHEMA_ID_FIELD_NUMBER: _ClassVar[int]
     SCHEMA_GUID_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_TYPE_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
     json: str
     schema_id: int
     schema_guid: str
     error: str
-    def __init__(self, json: _Optional[str] = ..., schema_id: _Optional[int] = ..., schema_guid: _Optional[str] = ..., error: _Optional[str] = ...) -> None: ...
+    message_type: str
+    prefix: bytes
+    def __init__(self, json: _Optional[str] = ..., schema_id: _Optional[int] = ..., schema_guid: _Optional[str] = ..., error: _Optional[str] = ..., message_type: _Optional[str] = ..., prefix: _Optional[bytes] = ...) -> None: ...
+
+class DecodeSettings(_message.Message):
+    __slots__ = ("tag_unions", "value_schema")
+    TAG_UNIONS_FIELD_NUMBER: _ClassVar[int]
+    VALUE_SCHEMA_FIELD_NUMBER: _ClassVar[int]
+    tag_unions: bool
+    value_schema: InlineSchema
+    def __init__(self, tag_unions: bool = ..., value_schema: _Optional[_Union[InlineSchema, _Mapping]] = ...) -> None: ...
+
+class InlineSchema(_message.Message):
+    __slots__ = ("text", "message_type", "imports")
+    class ImportsEntry(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    TEXT_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_TYPE_FIELD_NUMBER: _ClassVar[int]
+    IMPORTS_FIELD_NUMBER: _ClassVar[int]
+    text: str
+    message_type: str
+    imports: _containers.ScalarMap[str, str]
+    def __init__(self, text: _Optional[str] = ..., message_type: _Optional[str] = ..., imports: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class TrimLogRequest(_message.Message):
     __slots__ = ("source", "entries")

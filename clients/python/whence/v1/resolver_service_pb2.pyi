@@ -142,7 +142,7 @@ class TimestampQueryResult(_message.Message):
     def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., position_kind: _Optional[_Union[PositionKind, str]] = ..., target_timestamp_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[TimestampAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., columns: _Optional[_Union[TimestampColumns, _Mapping]] = ..., partition_list_age_ms: _Optional[int] = ...) -> None: ...
 
 class TimestampColumns(_message.Message):
-    __slots__ = ("partition", "outcome", "offset", "record_offset", "timestamp_ms", "timestamp_type", "leader_epoch", "log_start_offset", "end_offset", "start_cut", "boundary_offset", "origin", "staleness_ms", "errors", "bounded", "compaction_check_age_ms")
+    __slots__ = ("partition", "outcome", "offset", "record_offset", "timestamp_ms", "timestamp_type", "leader_epoch", "log_start_offset", "end_offset", "start_cut", "boundary_offset", "origin", "staleness_ms", "errors", "bounded", "compaction_check_age_ms", "untimed_count")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -159,6 +159,7 @@ class TimestampColumns(_message.Message):
     ERRORS_FIELD_NUMBER: _ClassVar[int]
     BOUNDED_FIELD_NUMBER: _ClassVar[int]
     COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    UNTIMED_COUNT_FIELD_NUMBER: _ClassVar[int]
     partition: _containers.RepeatedScalarFieldContainer[int]
     outcome: _containers.RepeatedScalarFieldContainer[_common_pb2.Outcome]
     offset: _containers.RepeatedScalarFieldContainer[int]
@@ -175,7 +176,8 @@ class TimestampColumns(_message.Message):
     errors: _containers.RepeatedCompositeFieldContainer[IndexedError]
     bounded: _containers.RepeatedCompositeFieldContainer[IndexedBound]
     compaction_check_age_ms: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, partition: _Optional[_Iterable[int]] = ..., outcome: _Optional[_Iterable[_Union[_common_pb2.Outcome, str]]] = ..., offset: _Optional[_Iterable[int]] = ..., record_offset: _Optional[_Iterable[int]] = ..., timestamp_ms: _Optional[_Iterable[int]] = ..., timestamp_type: _Optional[_Iterable[_Union[_common_pb2.TimestampType, str]]] = ..., leader_epoch: _Optional[_Iterable[int]] = ..., log_start_offset: _Optional[_Iterable[int]] = ..., end_offset: _Optional[_Iterable[int]] = ..., start_cut: _Optional[_Iterable[bool]] = ..., boundary_offset: _Optional[_Iterable[int]] = ..., origin: _Optional[_Iterable[_Union[_common_pb2.Origin, str]]] = ..., staleness_ms: _Optional[_Iterable[int]] = ..., errors: _Optional[_Iterable[_Union[IndexedError, _Mapping]]] = ..., bounded: _Optional[_Iterable[_Union[IndexedBound, _Mapping]]] = ..., compaction_check_age_ms: _Optional[_Iterable[int]] = ...) -> None: ...
+    untimed_count: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, partition: _Optional[_Iterable[int]] = ..., outcome: _Optional[_Iterable[_Union[_common_pb2.Outcome, str]]] = ..., offset: _Optional[_Iterable[int]] = ..., record_offset: _Optional[_Iterable[int]] = ..., timestamp_ms: _Optional[_Iterable[int]] = ..., timestamp_type: _Optional[_Iterable[_Union[_common_pb2.TimestampType, str]]] = ..., leader_epoch: _Optional[_Iterable[int]] = ..., log_start_offset: _Optional[_Iterable[int]] = ..., end_offset: _Optional[_Iterable[int]] = ..., start_cut: _Optional[_Iterable[bool]] = ..., boundary_offset: _Optional[_Iterable[int]] = ..., origin: _Optional[_Iterable[_Union[_common_pb2.Origin, str]]] = ..., staleness_ms: _Optional[_Iterable[int]] = ..., errors: _Optional[_Iterable[_Union[IndexedError, _Mapping]]] = ..., bounded: _Optional[_Iterable[_Union[IndexedBound, _Mapping]]] = ..., compaction_check_age_ms: _Optional[_Iterable[int]] = ..., untimed_count: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class IndexedError(_message.Message):
     __slots__ = ("index", "error")
@@ -194,7 +196,7 @@ class IndexedBound(_message.Message):
     def __init__(self, index: _Optional[int] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ...) -> None: ...
 
 class TimestampAnswer(_message.Message):
-    __slots__ = ("partition", "outcome", "offset", "record", "bounds", "distance_ms", "start_cut", "future_timestamp", "boundary_offset", "origin", "staleness_ms", "error", "bounded", "compaction_check_age_ms")
+    __slots__ = ("partition", "outcome", "offset", "record", "bounds", "distance_ms", "start_cut", "future_timestamp", "boundary_offset", "origin", "staleness_ms", "error", "bounded", "compaction_check_age_ms", "untimed_count")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -209,6 +211,7 @@ class TimestampAnswer(_message.Message):
     ERROR_FIELD_NUMBER: _ClassVar[int]
     BOUNDED_FIELD_NUMBER: _ClassVar[int]
     COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    UNTIMED_COUNT_FIELD_NUMBER: _ClassVar[int]
     partition: int
     outcome: _common_pb2.Outcome
     offset: int
@@ -223,7 +226,8 @@ class TimestampAnswer(_message.Message):
     error: _common_pb2.PartitionError
     bounded: _common_pb2.BoundedResult
     compaction_check_age_ms: int
-    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., offset: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., distance_ms: _Optional[int] = ..., start_cut: bool = ..., future_timestamp: bool = ..., boundary_offset: _Optional[int] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
+    untimed_count: int
+    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., offset: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., distance_ms: _Optional[int] = ..., start_cut: bool = ..., future_timestamp: bool = ..., boundary_offset: _Optional[int] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., untimed_count: _Optional[int] = ...) -> None: ...
 
 class StreamResolveTimestampRequest(_message.Message):
     __slots__ = ("tag", "request")
@@ -405,7 +409,7 @@ class WindowQueryResult(_message.Message):
     def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[WindowAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., partition_list_age_ms: _Optional[int] = ...) -> None: ...
 
 class WindowAnswer(_message.Message):
-    __slots__ = ("partition", "outcome", "range", "record_count", "outside_count", "first_record", "last_record", "bounds", "start_cut", "origin", "staleness_ms", "error", "bounded", "compaction_check_age_ms")
+    __slots__ = ("partition", "outcome", "range", "record_count", "outside_count", "first_record", "last_record", "bounds", "start_cut", "origin", "staleness_ms", "error", "bounded", "compaction_check_age_ms", "untimed_count")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     RANGE_FIELD_NUMBER: _ClassVar[int]
@@ -420,6 +424,7 @@ class WindowAnswer(_message.Message):
     ERROR_FIELD_NUMBER: _ClassVar[int]
     BOUNDED_FIELD_NUMBER: _ClassVar[int]
     COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    UNTIMED_COUNT_FIELD_NUMBER: _ClassVar[int]
     partition: int
     outcome: _common_pb2.Outcome
     range: _common_pb2.OffsetRange
@@ -434,7 +439,8 @@ class WindowAnswer(_message.Message):
     error: _common_pb2.PartitionError
     bounded: _common_pb2.BoundedResult
     compaction_check_age_ms: int
-    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., record_count: _Optional[int] = ..., outside_count: _Optional[int] = ..., first_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., last_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., start_cut: bool = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
+    untimed_count: int
+    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., record_count: _Optional[int] = ..., outside_count: _Optional[int] = ..., first_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., last_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., start_cut: bool = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., untimed_count: _Optional[int] = ...) -> None: ...
 
 class ResolveOffsetRequest(_message.Message):
     __slots__ = ("source", "isolation_level", "queries", "local_only", "scan")
