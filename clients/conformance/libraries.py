@@ -11,6 +11,8 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
+import readme
+
 ROOT = Path(__file__).resolve().parents[2]
 PROJECTS = ROOT / "target/client-projects"
 LOG_MANAGER = "-Djava.util.logging.manager=org.jboss.logmanager.LogManager"
@@ -31,16 +33,20 @@ def pip_install(venv: str, requirements: list[str]) -> str:
 
 INSTALL = {
     "python": f"{pip_install('newest', [])} && {pip_install('oldest', OLDEST_PYTHON)}",
-    "go": 'go mod edit -replace "whence=$LIBRARY/whence" && go build && go vet',
+    "go": 'go mod edit -replace "whence=$LIBRARY/whence" && go build -o bin/ ./... && go vet ./...',
     "java": 'mvn -q -B -DskipTests -f "$LIBRARY" install && mvn -q -B compile'
     " org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
 }
-RUN = {
-    "python": [["newest/bin/python", "seek.py"], ["oldest/bin/python", "seek.py"]],
-    "go": [["./seek"]],
-    "java": [[*JAVA, "-cp", "target/classes:target/dependency/*", "Seek"]],
-}
 LANGUAGES = set(INSTALL)
+
+
+def commands(language: str, program: str) -> list[list[str]]:
+    """Returns the command that runs a program of the project, for each installation of the library."""
+    return {
+        "python": [[f"{venv}/bin/python", f"{program}.py"] for venv in ("newest", "oldest")],
+        "go": [[f"bin/{program}"]],
+        "java": [[*JAVA, "-cp", "target/classes:target/dependency/*", program.capitalize()]],
+    }[language]
 
 
 def install(language: str) -> list[str]:
@@ -53,6 +59,7 @@ def install(language: str) -> list[str]:
         return []
     shutil.rmtree(project, ignore_errors=True)
     shutil.copytree(library / "seek", project)
+    readme.write_program(language, library / "README.md", project)
     environment = {"MAVEN_OPTS": "-XX:TieredStopAtLevel=1", **os.environ, "LIBRARY": str(library)}
     result = subprocess.run(INSTALL[language], shell=True, cwd=project, env=environment, capture_output=True, text=True)
     if result.returncode:
@@ -84,7 +91,8 @@ def server_options(directory: Path, bootstrap: str) -> list[str]:
 
 def check(language: str, port: int, bootstrap: str) -> list[list[str]]:
     """Returns the problems of each case, in each installation of the library."""
-    return [problems for program in RUN[language] for problems in check_program(language, program, port, bootstrap)]
+    programs = commands(language, "seek")
+    return [problems for program in programs for problems in check_program(language, program, port, bootstrap)]
 
 
 def check_program(language: str, program: list[str], port: int, bootstrap: str) -> list[list[str]]:

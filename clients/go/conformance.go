@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"whence"
 	pb "whence/whencev1"
 )
 
@@ -125,7 +126,7 @@ func failureDifferences(s step, err error) []string {
 		}
 		return nil
 	}
-	failure := FailureOf(err)
+	failure := whence.FailureOf(err)
 	lines := differences(s.RPC+" status", s.Status, failure.Status)
 	if s.Reason != "" || s.Status == "" { // without a reason, either side may have ended it
 		metadata := map[string]any{}

@@ -7,12 +7,11 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"whence"
 	pb "whence/whencev1"
 )
 
@@ -60,7 +59,7 @@ func (j Jobs) Window(ctx context.Context, topic, from, to string, records int) e
 			refused = true
 			j.print("%s-%d %s", topic, answer.Partition, failed(answer.Error))
 		default:
-			j.print("%s-%d %s", topic, answer.Partition, word(answer.Outcome))
+			j.print("%s-%d %s", topic, answer.Partition, whence.EnumName(answer.Outcome))
 		}
 	}
 	j.print("sum: %d records in %d of %d partitions", count, found, result.GetPartitionCount())
@@ -74,7 +73,7 @@ func (j Jobs) window(ctx context.Context, query *pb.WindowQuery) (*pb.WindowQuer
 	ctx, cancel := context.WithTimeout(ctx, j.Timeout)
 	defer cancel()
 	request := &pb.ResolveWindowRequest{Source: j.Source, Queries: []*pb.WindowQuery{query}}
-	response, err := Lookup(ctx, j.Resolver.ResolveWindow, request)
+	response, err := whence.Lookup(ctx, j.Resolver.ResolveWindow, request)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +85,7 @@ func (j Jobs) read(ctx context.Context, topic string, partition int32, span *pb.
 	ctx, cancel := context.WithTimeout(ctx, j.Timeout)
 	defer cancel()
 	for offset := span.StartOffset; records > 0 && offset < span.EndOffset; {
-		page, err := Lookup(ctx, j.Logs.Read, &pb.ReadRequest{
+		page, err := whence.Lookup(ctx, j.Logs.Read, &pb.ReadRequest{
 			Source: j.Source, Topic: topic, Partition: partition,
 			Offset: proto.Int64(offset), MaxRecords: proto.Int32(int32(min(records, 1000))),
 		})
@@ -119,16 +118,12 @@ func (j Jobs) Commit(ctx context.Context, group string, entry *pb.CommitEntry, r
 	request := &pb.CommitOffsetRequest{
 		Source: j.Source, Group: group, Entries: []*pb.CommitEntry{entry}, RequestId: requestID,
 	}
-	sent := 0
-	response, err := Retrying(ctx, func(ctx context.Context) (*pb.CommitOffsetResponse, error) {
-		sent++
-		return j.Groups.CommitOffset(ctx, request)
-	})
+	response, appliedEarlier, err := whence.SendCommit(ctx, j.Groups, request)
 	if err != nil {
 		return err
 	}
 	result := response.Results[0]
-	if sent > 1 && isDone(entry, result) {
+	if appliedEarlier {
 		j.print("%s-%d COMMITTED -> %d (sent before)", result.Topic, result.Partition, *result.OffsetNow)
 		return nil
 	}
@@ -144,14 +139,8 @@ func (j Jobs) Commit(ctx context.Context, group string, entry *pb.CommitEntry, r
 		again = " (sent before)"
 	}
 	j.print("%s-%d %s %s -> %d%s",
-		result.Topic, result.Partition, word(result.Outcome), before, result.GetOffsetNow(), again)
+		result.Topic, result.Partition, whence.EnumName(result.Outcome), before, result.GetOffsetNow(), again)
 	return nil
-}
-
-// isDone tells whether a commit that was sent again is refused because the one before did its work.
-func isDone(entry *pb.CommitEntry, result *pb.CommitResult) bool {
-	return result.Error.GetReason() == pb.ErrorReason_ERROR_REASON_CONFLICT &&
-		result.OffsetNow != nil && *result.OffsetNow == entry.GetNextOffset()
 }
 
 // Lag tells how far a group is behind, in records and in time.
@@ -159,7 +148,7 @@ func (j Jobs) Lag(ctx context.Context, group string) error {
 	ctx, cancel := context.WithTimeout(ctx, j.Timeout)
 	defer cancel()
 	request := &pb.GetGroupLagRequest{Source: j.Source, Queries: []*pb.GroupQuery{{Group: group}}}
-	response, err := Lookup(ctx, j.Groups.GetGroupLag, request)
+	response, err := whence.Lookup(ctx, j.Groups.GetGroupLag, request)
 	if err != nil {
 		return err
 	}
@@ -184,7 +173,7 @@ func lagOf(part *pb.PartitionLag) string {
 	if part.Error != nil {
 		return failed(part.Error)
 	}
-	text := word(part.Status)
+	text := whence.EnumName(part.Status)
 	if part.RecordLag != nil {
 		text += fmt.Sprintf(": %d records", *part.RecordLag)
 	}
@@ -218,7 +207,7 @@ func (j Jobs) Watch(ctx context.Context, topic, time string) error {
 		if err == nil && w.failed {
 			return errRefused
 		}
-		if err == nil || !WaitToRetry(ctx, FailureOf(err), w.attempt) {
+		if err == nil || !whence.WaitToRetry(ctx, whence.FailureOf(err), w.attempt) {
 			return err
 		}
 	}
@@ -275,17 +264,7 @@ func reached(answer *pb.TimestampAnswer) string {
 }
 
 func failed(e *pb.PartitionError) string {
-	return fmt.Sprintf("FAILED %s: %s", word(e.Reason), e.Message)
-}
-
-// word is the name of an enum's value without its prefix; a number for one that is newer than this client.
-func word(value protoreflect.Enum) string {
-	values := value.Descriptor().Values()
-	prefix := strings.TrimSuffix(string(values.ByNumber(0).Name()), "UNSPECIFIED")
-	if known := values.ByNumber(value.Number()); known != nil {
-		return strings.TrimPrefix(string(known.Name()), prefix)
-	}
-	return strconv.Itoa(int(value.Number()))
+	return fmt.Sprintf("FAILED %s: %s", whence.EnumName(e.Reason), e.Message)
 }
 
 func (j Jobs) print(format string, args ...any) {

@@ -1,7 +1,7 @@
 // A client of Whence in a few small files: copy what you need.
 //
-// connection.go has the channel with its retry policy and TLS, errors.go what a failed call says of itself, retry.go
-// how a commit is sent again, jobs.go the jobs, conformance.go the cases that all clients run.
+// It uses the library's connection, errors and retries. jobs.go has the jobs, and conformance.go the cases that all
+// clients run.
 package main
 
 import (
@@ -47,7 +47,7 @@ func main() {
 	case errors.Is(err, errRefused), errors.Is(err, errDifferent):
 		os.Exit(1)
 	default:
-		fmt.Fprintln(os.Stderr, "whence-example:", FailureOf(err))
+		fmt.Fprintln(os.Stderr, "whence-example:", whence.FailureOf(err))
 		os.Exit(1)
 	}
 }

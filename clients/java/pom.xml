@@ -14,6 +14,7 @@
     <grpc.version>1.79.0</grpc.version>
     <protobuf.version>4.33.2</protobuf.version>
     <gson.version>2.12.1</gson.version>
+    <kafka.version>4.4.0</kafka.version>
     <junit.version>5.14.1</junit.version>
 
     <clean-plugin.version>3.5.0</clean-plugin.version>
@@ -78,6 +79,13 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
       <version>${gson.version}</version>
+    </dependency>
+    <!-- Only SeekOnce uses it. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <version>${kafka.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

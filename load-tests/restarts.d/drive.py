@@ -91,7 +91,7 @@ class Programs:
         """Our load and the client's connection, errors and retries are one program."""
         client = self.clients / "go"
         build.mkdir()
-        for name in ("errors.go", "retry.go", "go.mod", "go.sum"):
+        for name in ("go.mod", "go.sum"):
             shutil.copy(client / name, build)
         shutil.copytree(client / "whence", build / "whence")
         shutil.copy(HERE / "load.go", build)

@@ -1,5 +1,5 @@
 // Load by the client in Go: calls until standard input ends, then prints what became of them, as JSON. Built together
-// with the library, errors.go and retry.go of clients/go.
+// with the library in clients/go.
 package main
 
 import (
@@ -88,7 +88,7 @@ func (t *tally) done(kind string, took time.Duration, err error) {
 	case refused:
 		t.failed(kind, "REFUSED "+err.GetReason().String(), took, err.Error())
 	default:
-		failure := FailureOf(err)
+		failure := whence.FailureOf(err)
 		t.failed(kind, strings.TrimSpace(failure.Status+" "+failure.Reason), took, failure.String())
 	}
 }
@@ -222,7 +222,7 @@ func (c *caller) commit(ctx context.Context) error {
 		Source: c.Source, Group: c.group, Entries: []*pb.CommitEntry{entry}, RequestId: rand.Text(),
 	}
 	tries := 0
-	response, err := Retrying(ctx, func(ctx context.Context) (*pb.CommitOffsetResponse, error) {
+	response, err := whence.Retrying(ctx, func(ctx context.Context) (*pb.CommitOffsetResponse, error) {
 		tries++
 		return c.groups.CommitOffset(ctx, request)
 	})

@@ -15,8 +15,8 @@ import grpc
 from whence.v1 import common_pb2, errors_pb2, group_offsets_service_pb2, resolver_service_pb2
 
 from whence_example import connection
-from whence_example.errors import Failure
-from whence_example.retry import retrying
+from whence.errors import Failure
+from whence.retry import retrying
 
 SHOWN = 20
 LOOKUPS = [("one", 6), ("hundred", 1), ("window", 3)]

@@ -5,21 +5,108 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/protobuf/types/known/timestamppb"
+	"google.golang.org/grpc/connectivity"
 
 	pb "whence/whencev1"
 )
 
-// Client has the stubs of all services. It is safe for concurrent use.
+// Client is a connection to Whence, with the stubs of all services. It is safe for concurrent use.
+//
+// A method returns a [*CallError] if its call fails, and a [*LookupError] if a topic, partition or group does.
 type Client struct {
 	Resolver pb.ResolverServiceClient
 	Logs     pb.LogServiceClient
 	Groups   pb.GroupOffsetsServiceClient
 	Export   pb.ExportServiceClient
 	conn     *grpc.ClientConn
+	target   Target
+	// connected is shared by the clients that Using returns.
+	connected *atomic.Bool
+	options   Options
+}
+
+// Options apply to all methods except OffsetsForTime.
+type Options struct {
+	// Source may be empty if the server has only one source.
+	Source        string
+	ReadCommitted bool
+	// Timeout limits each call, and how long Records retries. The default is 30 seconds.
+	Timeout time.Duration
+}
+
+// Using returns a client with these options that shares this connection.
+func (c *Client) Using(options Options) *Client {
+	client := *c
+	client.options = options
+	return &client
+}
+
+func (c *Client) timeout() time.Duration { return cmp.Or(c.options.Timeout, 30*time.Second) }
+
+func (c *Client) isolation() pb.IsolationLevel {
+	if c.options.ReadCommitted {
+		return pb.IsolationLevel_ISOLATION_LEVEL_READ_COMMITTED
+	}
+	return pb.IsolationLevel_ISOLATION_LEVEL_READ_UNCOMMITTED
+}
+
+// call sends a request that is safe to repeat, and repeats it on the failures that shouldRetry selects.
+func call[Q, A any](
+	ctx context.Context, c *Client, shouldRetry func(Failure) bool,
+	method func(context.Context, Q, ...grpc.CallOption) (A, error), request Q,
+) (response A, err error) {
+	err = c.send(ctx, func(ctx context.Context) error {
+		response, err = repeat(ctx, shouldRetry, func(ctx context.Context) (A, error) {
+			return method(ctx, request, grpc.WaitForReady(true))
+		})
+		return err
+	})
+	return response, err
+}
+
+func (c *Client) send(ctx context.Context, send func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, c.timeout())
+	defer cancel()
+	err := c.connect(ctx)
+	if err == nil {
+		err = send(ctx)
+	}
+	return c.callError(err)
+}
+
+func (c *Client) callError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &CallError{c.target.Server, FailureOf(err), err}
+}
+
+// connect waits briefly for the first connection, so that a wrong address fails before the call's timeout.
+func (c *Client) connect(ctx context.Context) error {
+	if c.conn == nil || c.connected.Load() {
+		return nil
+	}
+	wait, cancel := context.WithTimeout(ctx, cmp.Or(c.target.ConnectTimeout, 5*time.Second))
+	defer cancel()
+	c.conn.Connect()
+	for state := c.conn.GetState(); state != connectivity.Ready; state = c.conn.GetState() {
+		if state == connectivity.Shutdown || !c.conn.WaitForStateChange(wait, state) {
+			// Only a failed call reveals why the connection cannot be established. This one does not wait for it.
+			probe, cancel := context.WithTimeout(ctx, time.Second)
+			defer cancel()
+			_, err := pb.NewClusterServiceClient(c.conn).ListNodes(probe, &pb.ListNodesRequest{})
+			if err != nil && FailureOf(err).Reason == "" {
+				return err
+			}
+			break
+		}
+	}
+	c.connected.Store(true)
+	return nil
 }
 
 // NewClient returns a client that connects on its first call.
@@ -29,11 +116,13 @@ func NewClient(target Target) (*Client, error) {
 		return nil, err
 	}
 	return &Client{
-		Resolver: pb.NewResolverServiceClient(conn),
-		Logs:     pb.NewLogServiceClient(conn),
-		Groups:   pb.NewGroupOffsetsServiceClient(conn),
-		Export:   pb.NewExportServiceClient(conn),
-		conn:     conn,
+		Resolver:  pb.NewResolverServiceClient(conn),
+		Logs:      pb.NewLogServiceClient(conn),
+		Groups:    pb.NewGroupOffsetsServiceClient(conn),
+		Export:    pb.NewExportServiceClient(conn),
+		conn:      conn,
+		target:    target,
+		connected: new(atomic.Bool),
 	}, nil
 }
 
@@ -47,7 +136,7 @@ type Query struct {
 	Isolation     pb.IsolationLevel
 }
 
-// LookupError reports a topic or partition with no usable offset. Detail is nil if no record has a timestamp.
+// LookupError reports a topic, partition or group with no usable result. Detail is nil if no record has a timestamp.
 type LookupError struct {
 	Where  string
 	Detail *pb.PartitionError
@@ -57,11 +146,18 @@ func (e *LookupError) Error() string {
 	return e.Where + ": " + cmp.Or(e.Detail.GetMessage(), "no record has a timestamp")
 }
 
+// Reason returns the server's error reason, such as UNKNOWN_TOPIC, or NO_TIMESTAMP.
+func (e *LookupError) Reason() string {
+	if e.Detail == nil {
+		return "NO_TIMESTAMP"
+	}
+	return EnumName(e.Detail.Reason)
+}
+
 // OffsetsForTime returns each partition's first offset at or after the time, or its end offset if there is none.
-// It waits for an unreachable server until ctx ends.
+// It waits for an unreachable server until ctx ends. Unlike StartOffsets, it does not report deleted records.
 func (c *Client) OffsetsForTime(ctx context.Context, query Query) (map[int32]int64, error) {
-	point := &pb.TimePoint{Form: &pb.TimePoint_Timestamp{Timestamp: timestamppb.New(query.Time)}}
-	position := &pb.Position{Kind: &pb.Position_AtOrAfter{AtOrAfter: point}}
+	position := &pb.Position{Kind: &pb.Position_AtOrAfter{AtOrAfter: point(query.Time)}}
 	response, err := c.Resolver.ResolveTimestamp(ctx, &pb.ResolveTimestampRequest{
 		Source:         query.Source,
 		IsolationLevel: query.Isolation,
@@ -81,13 +177,8 @@ func (c *Client) OffsetsForTime(ctx context.Context, query Query) (map[int32]int
 	// Older servers ignore Columnar.
 	offsets := map[int32]int64{}
 	for _, answer := range result.Answers {
-		switch answer.Outcome {
-		case pb.Outcome_OUTCOME_FOUND:
-			offsets[answer.Partition] = answer.GetOffset()
-		case pb.Outcome_OUTCOME_AFTER_END, pb.Outcome_OUTCOME_EMPTY:
-			offsets[answer.Partition] = answer.Bounds.EndOffset
-		default:
-			return nil, &LookupError{fmt.Sprintf("%s-%d", query.Topic, answer.Partition), answer.Error}
+		if offsets[answer.Partition], err = startOffset(TopicPartition{query.Topic, answer.Partition}, answer); err != nil {
+			return nil, err
 		}
 	}
 	return offsets, nil

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
@@ -55,6 +56,8 @@ type Target struct {
 	TLS                    bool
 	TLSCA, TLSCert, TLSKey string
 	Token                  string
+	// ConnectTimeout limits a Client's wait for its first connection. The default is five seconds.
+	ConnectTimeout time.Duration
 }
 
 // ErrHalfCertificate reports that only one of TLSCert and TLSKey is set.
@@ -66,11 +69,14 @@ func (t Target) Open() (*grpc.ClientConn, error) {
 	if err != nil {
 		return nil, err
 	}
+	reconnect := backoff.DefaultConfig
+	reconnect.MaxDelay = 2 * time.Second
 	return grpc.NewClient(t.Server,
 		grpc.WithTransportCredentials(creds),
 		grpc.WithPerRPCCredentials(bearerToken(strings.TrimSpace(cmp.Or(t.Token, os.Getenv("WHENCE_TOKEN"))))),
 		grpc.WithDefaultServiceConfig(ServiceConfig),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(16<<20)),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnect, MinConnectTimeout: 20 * time.Second}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second}))
 }
 

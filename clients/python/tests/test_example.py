@@ -5,8 +5,8 @@ from google.protobuf import any_pb2, duration_pb2
 from google.rpc import code_pb2, error_details_pb2, status_pb2
 
 from whence_example.conformance import differences
-from whence_example.errors import Failure
-from whence_example.retry import lookup, pause_after, retrying
+from whence.errors import Failure
+from whence.retry import _pause_after as pause_after, lookup, retrying
 
 
 class Failed(grpc.RpcError, grpc.Call):
@@ -60,7 +60,7 @@ class FailureTest(unittest.TestCase):
 
     def test_of_another_domain_has_no_reason(self):
         failure = Failure.of(Failed(grpc.StatusCode.NOT_FOUND, info("proxy")))
-        self.assertEqual((failure.reason, failure.may_succeed_later), ("", False))
+        self.assertEqual((failure.reason, failure.retriable), ("", False))
 
 
 class RetryingTest(unittest.TestCase):

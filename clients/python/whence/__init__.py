@@ -2,5 +2,40 @@
 
 from whence.client import Client, LookupFailed
 from whence.connection import Target
+from whence.consumer import SeekOnce
+from whence.errors import CallFailed, CommitFailed, ServerTooOld
+from whence.records import Record, Records
+from whence.results import (
+    Committed,
+    GroupLag,
+    Marks,
+    PartitionLag,
+    PlannedOffset,
+    ResetPlan,
+    StartOffset,
+    TopicPartition,
+    Window,
+    WindowRange,
+)
 
-__all__ = ["Client", "LookupFailed", "Target"]
+__all__ = [
+    "CallFailed",
+    "Client",
+    "CommitFailed",
+    "Committed",
+    "GroupLag",
+    "LookupFailed",
+    "Marks",
+    "PartitionLag",
+    "PlannedOffset",
+    "Record",
+    "Records",
+    "ResetPlan",
+    "SeekOnce",
+    "ServerTooOld",
+    "StartOffset",
+    "Target",
+    "TopicPartition",
+    "Window",
+    "WindowRange",
+]

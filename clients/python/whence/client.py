@@ -1,54 +1,259 @@
-"""The stubs of all services, and the lookup that positions a Kafka consumer."""
+"""Lookups, records, commits, resets and lag."""
 
+import copy
+import threading
+import uuid
+from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
+from typing import Any
 
+import grpc
+
+from whence import retry
 from whence.connection import Target
+from whence.errors import CallFailed, CommitFailed, Failure
+from whence.records import Records
+from whence.results import (
+    Committed,
+    GroupLag,
+    Marks,
+    ResetPlan,
+    StartOffset,
+    TopicPartition,
+    Window,
+    WindowRange,
+    _from_ms,
+    _time,
+    enum_name,
+)
 from whence.v1 import common_pb2 as common
+from whence.v1 import errors_pb2
+from whence.v1 import group_offsets_service_pb2 as groups
 from whence.v1 import resolver_service_pb2 as resolver
+from whence.v1.cluster_service_pb2 import ListNodesRequest
+from whence.v1.cluster_service_pb2_grpc import ClusterServiceStub
+from whence.v1.export_service_pb2 import ExportRecordsRequest
 from whence.v1.export_service_pb2_grpc import ExportServiceStub
 from whence.v1.group_offsets_service_pb2_grpc import GroupOffsetsServiceStub
+from whence.v1.log_service_pb2 import DescribeTopicRequest
 from whence.v1.log_service_pb2_grpc import LogServiceStub
 from whence.v1.resolver_service_pb2_grpc import ResolverServiceStub
 
+# Beyond this age, a result may lack partitions that were added since.
+_MAX_PARTITION_LIST_AGE_MS = 5_000
+
 
 class LookupFailed(Exception):
-    """A topic or partition has no usable offset. `error` has the server's reason and retry advice."""
+    """A topic, partition or group has no usable result. `error` has the server's details and retry advice."""
 
     def __init__(self, where: str, error: common.PartitionError) -> None:
         super().__init__(f"{where}: {error.message or 'no record has a timestamp'}")
         self.error = error
+        self.reason = enum_name(errors_pb2.ErrorReason, error.reason) if error.reason else "NO_TIMESTAMP"
 
 
 class Client:
-    """A thread-safe connection to Whence. Pass HOST:PORT, or a Target for TLS or an explicit token."""
+    """A thread-safe connection to Whence. Pass HOST:PORT, or a Target for TLS or an explicit token.
+
+    Every method raises CallFailed if its call fails, and LookupFailed if a topic, partition or group does.
+    """
 
     def __init__(self, target: str | Target) -> None:
-        self.channel = (Target(target) if isinstance(target, str) else target).open()
+        self._target = Target(target) if isinstance(target, str) else target
+        self._connected = threading.Event()
+        self._source, self._isolation, self._timeout = "", common.ISOLATION_LEVEL_READ_UNCOMMITTED, 30.0
+        self.channel = self._target.open()
         self.resolver = ResolverServiceStub(self.channel)
         self.logs = LogServiceStub(self.channel)
         self.groups = GroupOffsetsServiceStub(self.channel)
         self.export = ExportServiceStub(self.channel)
+
+    def using(self, *, source: str = "", read_committed: bool = False, timeout: float = 30) -> "Client":
+        """Returns a client with these options that shares this connection. `timeout` is in seconds, for each call."""
+        client = copy.copy(self)
+        client._source, client._timeout = source, timeout
+        client._isolation = (
+            common.ISOLATION_LEVEL_READ_COMMITTED if read_committed else common.ISOLATION_LEVEL_READ_UNCOMMITTED
+        )
+        return client
+
+    def start_offsets(self, topics: str | Iterable[str], time: datetime) -> dict[TopicPartition, StartOffset]:
+        """Returns where a consumer starts in each partition to read everything from the time on."""
+        request = resolver.ResolveTimestampRequest(source=self._source, isolation_level=self._isolation)
+        for topic in _names(topics):
+            request.queries.add(topic=topic).position.at_or_after.CopyFrom(_point(time))
+        results = self._call(self.resolver.ResolveTimestamp, request).results
+        if any(result.partition_list_age_ms > _MAX_PARTITION_LIST_AGE_MS for result in results):
+            request.max_staleness_ms = _MAX_PARTITION_LIST_AGE_MS
+            results = self._call(self.resolver.ResolveTimestamp, request).results
+        return {
+            TopicPartition(result.topic, answer.partition): StartOffset(
+                _start_offset(result.topic, answer), _time(answer.record, "timestamp_ms"), Marks._of(answer)
+            )
+            for result in results
+            for answer in _checked(result.topic, result).answers
+        }
+
+    def window(
+        self, topics: str | Iterable[str], start: datetime, end: datetime, *, allow_bounded: bool = False
+    ) -> Window:
+        """Returns the offsets and counts of [start, end).
+
+        A window that exceeds the server's scan budget fails, or is marked as bounded with `allow_bounded`.
+        """
+        request = resolver.ResolveWindowRequest(source=self._source, isolation_level=self._isolation)
+        request.scan.allow_bounded = allow_bounded
+        request.max_staleness_ms = 0  # Includes partitions that were just added.
+        topic_ids = {}
+        for topic in _names(topics):
+            # Read before the offsets, so that `records` detects a topic that is recreated at any later time.
+            describe = DescribeTopicRequest(source=self._source, topic=topic, partitions=[0])
+            topic_ids[topic] = self._call(self.logs.DescribeTopic, describe).topic.topic_id
+            getattr(request.queries.add(topic=topic, to=_point(end)), "from").CopyFrom(_point(start))
+        results = self._call(self.resolver.ResolveWindow, request).results
+        partitions = {
+            TopicPartition(result.topic, answer.partition): WindowRange._of(
+                _checked(f"{result.topic}-{answer.partition}", answer)
+            )
+            for result in results
+            for answer in _checked(result.topic, result).answers
+        }
+        start, end = _from_ms(results[0].from_ms), _from_ms(results[0].to_ms)
+        return Window(start, end, partitions, topic_ids, self._source, self._isolation)
+
+    def records(
+        self,
+        window: Window,
+        *,
+        key: bytes | None = None,
+        contains: str | None = None,
+        where: Mapping[str, str] | None = None,
+        headers: Mapping[str, bytes | None] | None = None,
+        decode: bool = False,
+    ) -> Records:
+        """Returns the window's records that pass all filters. `where` maps JSON Pointers to values.
+
+        After a lost connection, the iterator retries for the client's timeout and continues where it stopped.
+        """
+        request = ExportRecordsRequest(source=window._source, isolation_level=window._isolation, key=key, decode=decode)
+        if contains is not None:
+            request.contains = contains.encode()
+        for pointer, value in (where or {}).items():
+            request.where.add(pointer=pointer, value=value)
+        for name, content in (headers or {}).items():
+            request.headers.add(key=name, value=content)
+        return Records(self.export, self._target.server, request, window, self._timeout)
+
+    def commit(
+        self,
+        group: str,
+        offsets: Mapping[TopicPartition, int] | Mapping[TopicPartition, StartOffset],
+        *,
+        allow_rewind: bool = False,
+        expected: Mapping[TopicPartition, int | None] | None = None,
+    ) -> Committed:
+        """Commits all of the next offsets to read, or raises CommitFailed. The group must not be running.
+
+        A partition in `expected` must have that committed offset, or none for None.
+        """
+        request = groups.CommitOffsetRequest(source=self._source, group=group, atomic=True)
+        request.request_id = str(uuid.uuid4())
+        wanted = {
+            TopicPartition(*key): each.offset if isinstance(each, StartOffset) else each
+            for key, each in offsets.items()
+        }
+        if unguarded := set(expected or ()) - set(wanted):
+            raise ValueError(f"`expected` has partitions that `offsets` lacks: {sorted(unguarded)}")
+        for key, offset in wanted.items():
+            entry = request.entries.add(**key._asdict(), next_offset=offset, allow_rewind=allow_rewind)
+            if expected and key in expected:
+                entry.MergeFrom(groups.CommitEntry(expected_offset=expected[key]))
+                entry.expect_no_offset = expected[key] is None
+        response, applied_earlier = self._send(lambda: retry.send_commit(self.groups, request, self._timeout))
+        failed = [each for each in response.results if each.HasField("error")]
+        if failed and not applied_earlier:
+            raise CommitFailed({TopicPartition(each.topic, each.partition): each.error for each in failed})
+        return Committed(wanted, list(response.warnings))
+
+    def plan_reset(self, group: str, topics: str | Iterable[str], time: datetime) -> ResetPlan:
+        """Plans to move a group to a time, and changes nothing."""
+        request = groups.PlanResetRequest(source=self._source, group=group, isolation_level=self._isolation)
+        request.target.at_or_after.CopyFrom(_point(time))
+        for topic in _names(topics):
+            request.topics.add(topic=topic)
+        plan = self._call(self.groups.PlanReset, request, retry.retrying)
+        for each in plan.partitions:
+            _checked(f"{each.topic}-{each.partition}", each)
+        return ResetPlan._of(plan)
+
+    def apply_reset(self, plan: ResetPlan, *, accept_fallbacks: bool = False) -> Committed:
+        """Applies exactly this plan, at most once. Fails if the group is running or has committed since."""
+        request = groups.ApplyResetRequest(source=plan.source, plan_id=plan.id)
+        if accept_fallbacks:
+            request.fallbacks = groups.FALLBACK_CHOICE_ACCEPT
+        response = self._call(self.groups.ApplyReset, request, retry.retrying)
+        offsets = {TopicPartition(each.topic, each.partition): each.offset_after for each in response.partitions}
+        return Committed(offsets, list(response.warnings))
+
+    def lag(self, group: str) -> GroupLag:
+        """Returns how far a group is behind in all topics for which it has committed offsets."""
+        request = groups.GetGroupLagRequest(source=self._source, isolation_level=self._isolation)
+        request.queries.add(group=group)
+        request.scan.allow_bounded = True
+        lag = _checked(group, self._call(self.groups.GetGroupLag, request).results[0])
+        if not lag.exists:
+            reason = errors_pb2.ERROR_REASON_UNKNOWN_GROUP
+            raise LookupFailed(group, common.PartitionError(reason=reason, message="the group has no committed offset"))
+        for each in lag.partitions:
+            _checked(f"{each.topic}-{each.partition}", each)
+        return GroupLag._of(lag)
 
     def offsets_for_time(
         self, topic: str, time: datetime, *, source: str = "", read_committed: bool = False, timeout: float = 30
     ) -> dict[int, int]:
         """Returns each partition's first offset at or after the time, or its end offset if there is none.
 
-        Raises LookupFailed if the topic or a partition fails, and grpc.RpcError if the call fails.
+        It ignores the options of `using`. Unlike `start_offsets`, it does not report deleted records.
         """
-        if time.utcoffset() is None:
-            raise ValueError("the time has no time zone; set tzinfo")
         request = resolver.ResolveTimestampRequest(source=source, columnar=True)
         if read_committed:
             request.isolation_level = common.ISOLATION_LEVEL_READ_COMMITTED
-        request.queries.add(topic=topic).position.at_or_after.timestamp.FromDatetime(time)
-        result = self.resolver.ResolveTimestamp(request, timeout=timeout).results[0]
+        request.queries.add(topic=topic).position.at_or_after.CopyFrom(_point(time))
+        result = self.using(timeout=timeout)._call(self.resolver.ResolveTimestamp, request).results[0]
         if result.HasField("error"):
             raise LookupFailed(topic, result.error)
         if result.HasField("columns"):
             return _start_offsets(topic, result.columns)
         # Older servers ignore `columnar`.
         return {answer.partition: _start_offset(topic, answer) for answer in result.answers}
+
+    def _call(self, method: Callable[..., Any], request: object, repeat: Callable[..., Any] = retry.lookup) -> Any:
+        def attempt(remaining: float) -> Any:
+            return method(request, timeout=remaining, wait_for_ready=True)
+
+        return self._send(lambda: repeat(attempt, self._timeout))
+
+    def _send(self, call: Callable[[], Any]) -> Any:
+        try:
+            if not self._connected.is_set():
+                self._connect()
+            return call()
+        except grpc.RpcError as error:
+            raise CallFailed(self._target.server, error) from None
+
+    def _connect(self) -> None:
+        ready = grpc.channel_ready_future(self.channel)
+        try:
+            ready.result(min(self._target.connect_timeout, self._timeout))
+        except grpc.FutureTimeoutError:
+            ready.cancel()
+            try:
+                # Only a failed call reveals why the channel cannot connect. This one does not wait for it.
+                ClusterServiceStub(self.channel).ListNodes(ListNodesRequest(), timeout=1)
+            except grpc.RpcError as error:
+                if not Failure.of(error).reason:
+                    raise
+        self._connected.set()
 
     def close(self) -> None:
         self.channel.close()
@@ -58,6 +263,27 @@ class Client:
 
     def __exit__(self, *exception: object) -> None:
         self.close()
+
+
+def _names(topics: str | Iterable[str]) -> list[str]:
+    names = [topics] if isinstance(topics, str) else list(topics)
+    if not names:
+        raise ValueError("name at least one topic")
+    return names
+
+
+def _point(time: datetime) -> common.TimePoint:
+    if time.utcoffset() is None:
+        raise ValueError("the time has no time zone; set tzinfo")
+    point = common.TimePoint()
+    point.timestamp.FromDatetime(time)
+    return point
+
+
+def _checked(where: str, result: Any) -> Any:
+    if result.HasField("error"):
+        raise LookupFailed(where, result.error)
+    return result
 
 
 def _start_offsets(topic: str, columns: resolver.TimestampColumns) -> dict[int, int]:

@@ -47,7 +47,10 @@ SERVICE_CONFIG: dict[str, Any] = {
 
 @dataclasses.dataclass(frozen=True)
 class Target:
-    """A server address and credentials. Any PEM file enables TLS. The token defaults to WHENCE_TOKEN."""
+    """A server address and credentials. Any PEM file enables TLS. The token defaults to WHENCE_TOKEN.
+
+    A Client fails if its first connection takes `connect_timeout` seconds. Later, calls wait out an outage.
+    """
 
     server: str
     tls: bool = False
@@ -55,6 +58,7 @@ class Target:
     tls_cert: str | None = None
     tls_key: str | None = None
     token: str | None = dataclasses.field(default=None, repr=False)
+    connect_timeout: float = 5
 
     def __post_init__(self) -> None:
         if (self.tls_cert is None) != (self.tls_key is None):
@@ -70,6 +74,7 @@ class Target:
         options = [
             ("grpc.service_config", json.dumps(SERVICE_CONFIG)),
             ("grpc.keepalive_time_ms", 30_000),
+            ("grpc.max_reconnect_backoff_ms", 2_000),
             ("grpc.max_receive_message_length", 16 << 20),
         ]
         if not self.tls and self.tls_ca is None and self.tls_cert is None:

@@ -10,7 +10,7 @@ from whence.v1 import group_offsets_service_pb2
 
 from whence_example import conformance, jobs
 from whence_example.connection import Stubs, Target
-from whence_example.errors import Failure
+from whence.errors import Failure
 
 
 def main() -> int:

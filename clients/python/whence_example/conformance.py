@@ -11,7 +11,7 @@ from google.protobuf.message_factory import GetMessageClass
 from whence.v1 import group_offsets_service_pb2, log_service_pb2, resolver_service_pb2
 
 from whence_example.connection import Stubs
-from whence_example.errors import Failure
+from whence.errors import Failure
 
 FILES = (resolver_service_pb2, log_service_pb2, group_offsets_service_pb2)
 SERVICES = {name: service for file in FILES for name, service in file.DESCRIPTOR.services_by_name.items()}

@@ -5,11 +5,12 @@ import uuid
 from collections.abc import Iterator
 
 import grpc
+from whence.errors import Failure
+from whence.results import enum_name as word
+from whence.retry import lookup, send_commit, wait_to_retry
 from whence.v1 import common_pb2, errors_pb2, group_offsets_service_pb2, log_service_pb2, resolver_service_pb2
 
 from whence_example.connection import Stubs
-from whence_example.errors import Failure
-from whence_example.retry import lookup, retrying, wait_to_retry
 
 Outcome = common_pb2.Outcome
 
@@ -83,17 +84,10 @@ def commit(stubs: Stubs, source: str, group: str, entry, request_id: str | None,
     request = group_offsets_service_pb2.CommitOffsetRequest(
         source=source, group=group, entries=[entry], request_id=request_id or str(uuid.uuid4())
     )
-    sent = 0
-
-    def send(left: float):
-        nonlocal sent
-        sent += 1
-        return stubs.groups.CommitOffset(request, timeout=left)
-
-    response = retrying(send, timeout)
+    response, applied_earlier = send_commit(stubs.groups, request, timeout)
     result = response.results[0]
     name = f"{result.topic}-{result.partition}"
-    if sent > 1 and _is_done(entry, result):
+    if applied_earlier:
         yield f"{name} COMMITTED -> {result.offset_now} (sent before)"
         return
     if result.HasField("error"):
@@ -102,12 +96,6 @@ def commit(stubs: Stubs, source: str, group: str, entry, request_id: str | None,
     before = result.offset_before if result.HasField("offset_before") else "none"
     outcome = word(group_offsets_service_pb2.CommitOutcome, result.outcome)
     yield f"{name} {outcome} {before} -> {result.offset_now}{' (sent before)' if response.replayed else ''}"
-
-
-def _is_done(entry, result) -> bool:
-    """Whether a commit that was sent again is refused because the one before did its work."""
-    refused = result.error.reason == errors_pb2.ERROR_REASON_CONFLICT
-    return refused and result.HasField("offset_now") and result.offset_now == entry.next_offset
 
 
 def lag(stubs: Stubs, source: str, group: str, timeout: float) -> Iterator[str]:
@@ -189,9 +177,3 @@ def _told_by(event) -> tuple[str, str]:
 
 def failed(error) -> str:
     return f"FAILED {word(errors_pb2.ErrorReason, error.reason)}: {error.message}"
-
-
-def word(enum, value: int) -> str:
-    """The name of an enum's value, without its prefix; a number for one that is newer than this client."""
-    prefix = enum.Name(0).removesuffix("UNSPECIFIED")
-    return enum.Name(value).removeprefix(prefix) if value in enum.values() else str(value)

@@ -2,7 +2,7 @@ package io.whence.client;
 
 import io.whence.v1.PartitionError;
 
-/** A topic or partition has no usable offset. */
+/** A topic, partition or group has no usable result. */
 public final class LookupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final String NO_TIMESTAMP = "no record has a timestamp";
@@ -17,5 +17,10 @@ public final class LookupException extends RuntimeException {
   /** Returns the server's reason and retry advice. Empty if no record has a timestamp. */
   public PartitionError error() {
     return error;
+  }
+
+  /** Returns the server's reason, such as UNKNOWN_TOPIC, or NO_TIMESTAMP. */
+  public String reason() {
+    return error.getReasonValue() == 0 ? "NO_TIMESTAMP" : Fields.reason(error);
   }
 }

@@ -4,11 +4,11 @@ import com.google.protobuf.ProtocolMessageEnum;
 import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
+import io.whence.client.Failure;
+import io.whence.client.Retry;
 import io.whence.v1.CommitEntry;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.CommitOffsetResponse;
-import io.whence.v1.CommitResult;
-import io.whence.v1.ErrorReason;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupOffsetsServiceGrpc;
@@ -32,7 +32,6 @@ import io.whence.v1.WindowQueryResult;
 import java.io.PrintStream;
 import java.math.BigInteger;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What a client of Whence does: a window and its records, a guarded commit, lag in time, a watch.
@@ -135,16 +134,10 @@ record Jobs(Channel channel, String source, long timeoutMs, PrintStream out) {
             .addEntries(entry)
             .setRequestId(requestId)
             .build();
-    var sent = new AtomicInteger();
-    CommitOffsetResponse response =
-        Retry.retrying(
-            groups(),
-            stub -> {
-              sent.incrementAndGet();
-              return stub.commitOffset(request);
-            });
+    var sent = Retry.commit(groups(), request);
+    CommitOffsetResponse response = sent.response();
     var result = response.getResults(0);
-    if (sent.get() > 1 && isDone(entry, result)) {
+    if (sent.appliedEarlier()) {
       String name = result.getTopic() + "-" + result.getPartition();
       print("%s COMMITTED -> %d (sent before)", name, result.getOffsetNow());
       return true;
@@ -162,13 +155,6 @@ record Jobs(Channel channel, String source, long timeoutMs, PrintStream out) {
         result.getOffsetNow(),
         response.getReplayed() ? " (sent before)" : "");
     return true;
-  }
-
-  /** Whether a commit that was sent again is refused because the one before did its work. */
-  private static boolean isDone(CommitEntry entry, CommitResult result) {
-    return result.getError().getReason() == ErrorReason.ERROR_REASON_CONFLICT
-        && result.hasOffsetNow()
-        && result.getOffsetNow() == entry.getNextOffset();
   }
 
   /** Tells how far a group is behind, in records and in time. */

@@ -6,6 +6,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.whence.client.Connection;
+import io.whence.client.Failure;
 import io.whence.v1.CommitEntry;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

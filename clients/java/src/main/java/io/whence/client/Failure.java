@@ -1,8 +1,7 @@
-package io.whence.example;
+package io.whence.client;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.util.Durations;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Status;
@@ -13,18 +12,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * Why a whole call failed, by google.rpc.ErrorInfo and RetryInfo in its status. Programs decide by
- * reason; an empty one means that gRPC itself failed it. Immutable.
- */
-record Failure(
+/** The status and details of a failed call. The reason is empty if gRPC itself failed the call. */
+public record Failure(
     String status,
     String message,
     String reason,
     Map<String, String> metadata,
     Optional<Long> retryAfterMs) {
-  /** Reads what the status of a failed call carries. */
-  static Failure of(StatusRuntimeException exception) {
+  /** Reads the ErrorInfo and RetryInfo of a call's status. */
+  public static Failure of(StatusRuntimeException exception) {
     Status status = exception.getStatus();
     String reason = "";
     Map<String, String> metadata = Map.of();
@@ -39,7 +35,7 @@ record Failure(
           }
         } else if (detail.is(RetryInfo.class)) {
           var delay = detail.unpack(RetryInfo.class).getRetryDelay();
-          retryAfterMs = Optional.of(Durations.toMillis(delay));
+          retryAfterMs = Optional.of(delay.getSeconds() * 1000 + delay.getNanos() / 1_000_000);
         }
       }
     } catch (InvalidProtocolBufferException e) {
@@ -49,13 +45,15 @@ record Failure(
     return new Failure(status.getCode().name(), message, reason, metadata, retryAfterMs);
   }
 
-  /** Whether the same request may be sent again, if it changes nothing or has a request id. */
-  boolean maySucceedLater() {
+  /**
+   * Whether the request may succeed later. Resend a write only if it has a request ID or plan ID.
+   */
+  public boolean retriable() {
     return status.equals("UNAVAILABLE") || retryAfterMs.isPresent();
   }
 
-  /** Whether the server was too busy for the request, and said when to try again. */
-  boolean turnedAway() {
+  /** Whether the server rejected the request under load and supplied a retry delay. */
+  public boolean overloaded() {
     return status.equals("RESOURCE_EXHAUSTED") && retryAfterMs.isPresent();
   }
 

@@ -1,6 +1,7 @@
-package main
+package whence
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,9 +10,11 @@ import (
 	"google.golang.org/genproto/googleapis/rpc/code"
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc/status"
+
+	pb "whence/whencev1"
 )
 
-// Failure says why a whole call failed. Programs decide by Reason; an empty one means that gRPC itself failed it.
+// Failure has the status and details of a failed call. Reason is empty if gRPC itself failed the call.
 type Failure struct {
 	Status, Message, Reason string
 	Metadata                map[string]string
@@ -20,6 +23,9 @@ type Failure struct {
 
 // FailureOf reads google.rpc.ErrorInfo and RetryInfo from the status of a failed call.
 func FailureOf(err error) Failure {
+	if call, ok := errors.AsType[*CallError](err); ok {
+		return call.Failure
+	}
 	st := status.Convert(err)
 	failure := Failure{Status: code.Code(st.Code()).String(), Message: st.Message()}
 	for _, detail := range st.Details() {
@@ -36,13 +42,13 @@ func FailureOf(err error) Failure {
 	return failure
 }
 
-// MaySucceedLater tells whether the same request may be sent again, if it changes nothing or has a request id.
-func (f Failure) MaySucceedLater() bool {
+// Retriable reports whether the request may succeed later. Resend a write only if it has a request ID or plan ID.
+func (f Failure) Retriable() bool {
 	return f.Status == "UNAVAILABLE" || f.RetryAfter != nil
 }
 
-// TurnedAway tells whether the server was too busy for the request, and said when to try again.
-func (f Failure) TurnedAway() bool {
+// Overloaded reports whether the server rejected the request under load and supplied a retry delay.
+func (f Failure) Overloaded() bool {
 	return f.Status == "RESOURCE_EXHAUSTED" && f.RetryAfter != nil
 }
 
@@ -62,6 +68,35 @@ func (f Failure) String() string {
 	text += ": " + f.Message
 	if f.RetryAfter != nil {
 		text += fmt.Sprintf("; retry after %d ms", f.RetryAfter.Milliseconds())
+	}
+	return text
+}
+
+// CallError reports that a whole call failed, or that the server could not be reached. It wraps the gRPC status.
+type CallError struct {
+	Server string
+	Failure
+	cause error
+}
+
+func (e *CallError) Error() string { return "Whence at " + e.Server + ": " + e.Failure.String() }
+
+func (e *CallError) Unwrap() error { return e.cause }
+
+// ErrServerTooOld reports that the server ignored an option, so its results would not be the requested ones.
+var ErrServerTooOld = errors.New("the server ignored Decode, Headers or Where; upgrade it")
+
+// CommitError reports a failed commit. Reason is that of the first failed partition, such as REGRESSION.
+type CommitError struct {
+	Reason string
+	Errors map[TopicPartition]*pb.PartitionError
+	first  TopicPartition
+}
+
+func (e *CommitError) Error() string {
+	text := fmt.Sprintf("%s: %s", e.first, e.Errors[e.first].GetMessage())
+	if len(e.Errors) > 1 {
+		text += fmt.Sprintf(" (and %d more)", len(e.Errors)-1)
 	}
 	return text
 }

@@ -1,4 +1,4 @@
-package io.whence.example;
+package io.whence.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -71,7 +71,7 @@ class RetryTest {
   void failureOfAnotherDomain_hasNoReason() {
     Failure failure = Failure.of(failing(Code.NOT_FOUND, Any.pack(info("proxy"))));
     assertEquals("", failure.reason());
-    assertFalse(failure.maySucceedLater());
+    assertFalse(failure.retriable());
   }
 
   @Test

@@ -1,0 +1,132 @@
+// The Go side of clients/conformance/scenarios.py, which documents the commands.
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"whence"
+)
+
+var (
+	at  = time.Date(2024, 3, 9, 2, 0, 30, 0, time.UTC)
+	ctx = context.Background()
+)
+
+func main() {
+	commands := map[string]func(*whence.Client, []string){
+		"consume": consume, "records": records, "reset": reset, "failures": failures,
+	}
+	commands[os.Args[2]](must(whence.NewClient(whence.Target{Server: os.Args[1]})), os.Args[3:])
+}
+
+type handler struct{ seek *whence.SeekOnce }
+
+func (h handler) Setup(session sarama.ConsumerGroupSession) error {
+	h.seek.Apply(session)
+	count := 0
+	for _, partitions := range session.Claims() {
+		count += len(partitions)
+	}
+	fmt.Println("assigned", count)
+	return nil
+}
+
+func (handler) Cleanup(sarama.ConsumerGroupSession) error { return nil }
+
+func (handler) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
+	for message := range claim.Messages() {
+		session.MarkMessage(message, "")
+		session.Commit()
+		fmt.Println("record", message.Topic, message.Partition, message.Offset)
+	}
+	return nil
+}
+
+func consume(client *whence.Client, args []string) {
+	bootstrap, name, mode, topics := args[0], args[1], args[2], args[3:]
+	seek := whence.NewSeekOnce(must(client.StartOffsets(ctx, topics, at)))
+	seek.KeepProgress = mode == "keep"
+	config := sarama.NewConfig()
+	config.Consumer.Group.Heartbeat.Interval = 100 * time.Millisecond
+	group := must(sarama.NewConsumerGroup([]string{bootstrap}, name, config))
+	defer group.Close()
+	consuming, stop := context.WithCancel(ctx)
+	go func() {
+		must(io.ReadAll(os.Stdin))
+		stop()
+	}()
+	for consuming.Err() == nil {
+		must(0, group.Consume(consuming, topics, handler{seek}))
+	}
+}
+
+func records(client *whence.Client, args []string) {
+	client = client.Using(whence.Options{Timeout: 2 * time.Minute})
+	query := whence.WindowQuery{Topics: args, Start: at, End: at.Add(time.Hour), AllowBounded: true}
+	window := must(client.Window(ctx, query))
+	_, known := window.Count()
+	fmt.Println("bounded", !known && window.Partitions[whence.TopicPartition{Topic: args[0]}].Marks.Bounded)
+	first := true
+	for record, err := range client.Records(window, whence.Filter{}).All(ctx) {
+		fmt.Println("record", must(record, err).Topic, record.Partition, record.Offset)
+		if first {
+			must(bufio.NewReader(os.Stdin).ReadString('\n'))
+		}
+		first = false
+	}
+}
+
+func reset(client *whence.Client, args []string) {
+	plan := must(client.PlanReset(ctx, args[1], []string{"orders"}, at))
+	relay := must(whence.NewClient(whence.Target{Server: args[0]}))
+	fmt.Print("applied")
+	for _, offset := range must(relay.ApplyReset(ctx, plan, whence.ApplyOptions{})).Offsets {
+		fmt.Print(" ", offset)
+	}
+	fmt.Println()
+}
+
+func failures(client *whence.Client, args []string) {
+	group, partition := args[1], whence.TopicPartition{Topic: "orders"}
+	commit := func(offset int64, expected *int64) (*whence.Committed, error) {
+		guards := whence.Guards{Expected: map[whence.TopicPartition]*int64{partition: expected}}
+		return client.Commit(ctx, group, map[whence.TopicPartition]int64{partition: offset}, guards)
+	}
+	must(commit(5, nil))
+	printReason(commit(6, new(int64(4))))
+	printReason(client.StartOffsets(ctx, []string{"orders", "missing"}, at))
+	printReason(client.Lag(ctx, "missing"))
+	plan := must(client.PlanReset(ctx, group, []string{"orders"}, at.Add(24*time.Hour)))
+	printReason(client.ApplyReset(ctx, plan, whence.ApplyOptions{}))
+	trimmed := must(client.StartOffsets(ctx, []string{"trimmed"}, at))
+	fmt.Println("deleted", trimmed[whence.TopicPartition{Topic: "trimmed"}].Marks.DeletedRecords)
+	unreachable := must(whence.NewClient(whence.Target{Server: args[0], ConnectTimeout: 200 * time.Millisecond}))
+	_, err := unreachable.Using(whence.Options{Timeout: 10 * time.Minute}).Lag(ctx, group)
+	fmt.Println(err)
+}
+
+func printReason(_ any, err error) {
+	if call, ok := errors.AsType[*whence.CallError](err); ok {
+		fmt.Println("reason", call.Reason)
+	} else if commit, ok := errors.AsType[*whence.CommitError](err); ok {
+		fmt.Println("reason", commit.Reason)
+	} else if lookup, ok := errors.AsType[*whence.LookupError](err); ok {
+		fmt.Println("reason", lookup.Reason())
+	}
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}

@@ -1,0 +1,187 @@
+package whence
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"iter"
+	"slices"
+	"time"
+
+	pb "whence/whencev1"
+)
+
+// Filter selects records. A record must pass all fields that are set.
+type Filter struct {
+	Key      []byte
+	Contains string
+	// Where maps JSON Pointers to values.
+	Where map[string]string
+	// Headers maps names to values. A nil value matches any.
+	Headers map[string][]byte
+	// Decode turns keys and values that have a schema into JSON, which the filters then search.
+	Decode bool
+}
+
+// Header is a record header.
+type Header struct {
+	Key   string
+	Value []byte
+}
+
+// Record is a record of a window. A time that it lacks is zero, and a null key or value is nil.
+type Record struct {
+	Topic                    string
+	Partition                int32
+	Offset                   int64
+	Time, EventTime          time.Time
+	Key, Value               []byte
+	Headers                  []Header
+	DecodedKey, DecodedValue json.RawMessage
+	// DecodeError is why the key or value could not be decoded.
+	DecodeError string
+}
+
+// Records reads the records of a window. It is not safe for concurrent use.
+type Records struct {
+	// The counts explain a short or empty result: the records that were examined, and those that were omitted because
+	// they could not be decoded, are not JSON for a Where filter, or have no event time.
+	Examined, Undecodable, NotJSON, WithoutEventTime int64
+
+	client *Client
+	window *Window
+	filter Filter
+}
+
+// Records returns a reader of the window's records that pass the filter.
+func (c *Client) Records(window *Window, filter Filter) *Records {
+	return &Records{client: c, window: window, filter: filter}
+}
+
+// All yields each partition's records in offset order, exactly once, and ends after the first error. After a lost
+// connection, it retries for the client's timeout and continues where it stopped.
+func (r *Records) All(ctx context.Context) iter.Seq2[Record, error] {
+	return func(yield func(Record, error) bool) {
+		r.Examined, r.Undecodable, r.NotJSON, r.WithoutEventTime = 0, 0, 0, 0
+		request := r.request()
+		var deadline time.Time
+		for attempt := 1; ; attempt++ {
+			request.Ranges = slices.DeleteFunc(slices.Clone(request.Ranges), func(each *pb.ExportRange) bool {
+				return each.StartOffset >= each.EndOffset
+			})
+			if len(request.Ranges) == 0 {
+				return
+			}
+			progressed, err := r.stream(ctx, request, yield)
+			if err == nil {
+				return
+			}
+			if errors.Is(err, ErrServerTooOld) {
+				yield(Record{}, err)
+				return
+			}
+			if progressed || attempt == 1 {
+				attempt, deadline = 1, time.Now().Add(r.client.timeout())
+			}
+			wait, cancel := context.WithDeadline(ctx, deadline)
+			retry := WaitToRetry(wait, FailureOf(err), attempt)
+			cancel()
+			if !retry {
+				yield(Record{}, r.client.callError(err))
+				return
+			}
+		}
+	}
+}
+
+// stream makes one call, and advances the request's ranges past the records that it yields.
+func (r *Records) stream(
+	ctx context.Context, request *pb.ExportRecordsRequest, yield func(Record, error) bool,
+) (progressed bool, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream, err := r.client.Export.ExportRecords(ctx, request)
+	if err != nil {
+		return false, err
+	}
+	for ; ; progressed = true {
+		response, err := stream.Recv()
+		if errors.Is(err, io.EOF) {
+			return true, nil
+		}
+		if err != nil {
+			return progressed, err
+		}
+		if request.Decode && !response.Decoded || len(request.Headers) > 0 && !response.HeadersFiltered ||
+			len(request.Where) > 0 && response.Counts == nil {
+			return false, ErrServerTooOld
+		}
+		r.Examined += response.Counts.GetExamined()
+		r.NotJSON += response.Counts.GetNotJson()
+		r.Undecodable += response.UndecodableOmittedCount
+		r.WithoutEventTime += response.WithoutEventTimeCount
+		for _, chunk := range response.Chunks {
+			remaining := request.Ranges[chunk.RangeIndex]
+			for _, record := range chunk.Records {
+				if !yield(recordOf(TopicPartition{remaining.Topic, remaining.Partition}, record), nil) {
+					return true, nil
+				}
+			}
+			remaining.StartOffset, remaining.LastLeaderEpoch = chunk.NextOffset, chunk.LastLeaderEpoch
+		}
+	}
+}
+
+func (r *Records) request() *pb.ExportRecordsRequest {
+	request := &pb.ExportRecordsRequest{
+		Source: r.window.source, IsolationLevel: r.window.isolation,
+		FromMs: new(r.window.Start.UnixMilli()), ToMs: new(r.window.End.UnixMilli()),
+		Key: r.filter.Key, Decode: r.filter.Decode,
+	}
+	if r.filter.Contains != "" {
+		request.Contains = []byte(r.filter.Contains)
+	}
+	for pointer, value := range r.filter.Where {
+		request.Where = append(request.Where, &pb.FieldFilter{Pointer: pointer, Value: value})
+	}
+	for key, value := range r.filter.Headers {
+		request.Headers = append(request.Headers, &pb.RecordHeader{Key: key, Value: value})
+	}
+	for partition, found := range r.window.Partitions {
+		start, end := found.StartOffset, found.EndOffset
+		// Read the offsets that a bounded window did not search too, so that no late record is missed.
+		if rest := found.unsearched; rest != nil {
+			if start == end || rest.StartOffset < start {
+				start = rest.StartOffset
+			}
+			end = max(end, rest.EndOffset)
+		}
+		request.Ranges = append(request.Ranges, &pb.ExportRange{
+			Topic: partition.Topic, TopicId: r.window.topicIDs[partition.Topic], Partition: partition.Partition,
+			StartOffset: start, EndOffset: end,
+		})
+	}
+	return request
+}
+
+func recordOf(partition TopicPartition, read *pb.ReadRecord) Record {
+	record := Record{
+		Topic: partition.Topic, Partition: partition.Partition, Offset: read.Info.GetOffset(),
+		Time: recordTime(read.Info), EventTime: timeOf(read.EventTimeMs), Key: read.Key, Value: read.Value,
+		DecodedKey: decodedJSON(read.DecodedKey), DecodedValue: decodedJSON(read.DecodedValue),
+		DecodeError: cmp.Or(read.DecodedValue.GetError(), read.DecodedKey.GetError()),
+	}
+	for _, header := range read.Headers {
+		record.Headers = append(record.Headers, Header{header.Key, header.Value})
+	}
+	return record
+}
+
+func decodedJSON(data *pb.DecodedData) json.RawMessage {
+	if data.GetJson() == "" {
+		return nil
+	}
+	return json.RawMessage(data.Json)
+}

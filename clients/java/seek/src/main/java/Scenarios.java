@@ -1,0 +1,129 @@
+import io.whence.client.CallException;
+import io.whence.client.CommitException;
+import io.whence.client.Filter;
+import io.whence.client.Guards;
+import io.whence.client.LookupException;
+import io.whence.client.PartitionId;
+import io.whence.client.SeekOnce;
+import io.whence.client.WhenceClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+/** The Java side of clients/conformance/scenarios.py, which documents the commands. */
+public final class Scenarios {
+  private static final Instant TIME = Instant.parse("2024-03-09T02:00:30Z");
+
+  public static void main(String[] args) throws IOException {
+    try (var client = WhenceClient.connect(args[0])) {
+      switch (args[1]) {
+        case "consume" -> consume(client, args[2], args[3], args[4], List.of(args[5], args[6]));
+        case "records" -> records(client, args[2]);
+        case "reset" -> reset(client, args[2], args[3]);
+        default -> failures(client, args[2], args[3]);
+      }
+    }
+  }
+
+  private static void consume(
+      WhenceClient client, String bootstrap, String group, String mode, List<String> topics)
+      throws IOException {
+    var start = client.startOffsets(topics, TIME);
+    var seek = mode.equals("keep") ? SeekOnce.keepingProgress(start) : SeekOnce.to(start);
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers",
+            bootstrap,
+            "group.id",
+            group,
+            "heartbeat.interval.ms",
+            100,
+            "enable.auto.commit",
+            false);
+    try (var consumer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(topics, seek.listener(consumer));
+      Set<?> assignment = Set.of();
+      while (System.in.available() == 0) {
+        var records = consumer.poll(Duration.ofMillis(100));
+        if (!consumer.assignment().equals(assignment)) {
+          assignment = consumer.assignment();
+          System.out.println("assigned " + assignment.size());
+        }
+        if (!records.isEmpty()) {
+          consumer.commitSync();
+          records.forEach(each -> print(each.topic(), each.partition(), each.offset()));
+        }
+      }
+    }
+  }
+
+  private static void print(String topic, int partition, long offset) {
+    System.out.println("record " + topic + " " + partition + " " + offset);
+  }
+
+  private static void records(WhenceClient connection, String topic) throws IOException {
+    var client = connection.withTimeouts(Duration.ofMinutes(2), Duration.ofMinutes(2));
+    var window = client.boundedWindow(List.of(topic), TIME, TIME.plusSeconds(3600));
+    boolean marked = window.partitions().get(new PartitionId(topic, 0)).marks().bounded();
+    System.out.println("bounded " + (marked && window.count().isEmpty()));
+    boolean first = true;
+    for (var record : client.records(window, Filter.ALL)) {
+      print(record.topic(), record.partition(), record.offset());
+      if (first) {
+        System.in.read();
+      }
+      first = false;
+    }
+  }
+
+  private static void reset(WhenceClient client, String relay, String group) throws IOException {
+    try (var lossy = WhenceClient.connect(relay)) {
+      var applied = lossy.applyReset(client.planReset(group, List.of("orders"), TIME));
+      System.out.print("applied");
+      applied.offsets().values().forEach(offset -> System.out.print(" " + offset));
+      System.out.println();
+    }
+  }
+
+  private static void failures(WhenceClient client, String unreachable, String group)
+      throws IOException {
+    var partition = new PartitionId("orders", 0);
+    client.commit(
+        group, Map.of(partition, 5L), new Guards(false, Map.of(partition, OptionalLong.empty())));
+    var expectFour = new Guards(false, Map.of(partition, OptionalLong.of(4)));
+    printReason(() -> client.commit(group, Map.of(partition, 6L), expectFour));
+    printReason(() -> client.startOffsets(List.of("orders", "missing"), TIME));
+    printReason(() -> client.lag("missing"));
+    printReason(
+        () ->
+            client.applyReset(
+                client.planReset(group, List.of("orders"), TIME.plusSeconds(86_400))));
+    var trimmed = client.startOffsets(List.of("trimmed"), TIME).partitions();
+    System.out.println(
+        "deleted " + trimmed.get(new PartitionId("trimmed", 0)).marks().deletedRecords());
+    try (var other = WhenceClient.connect(unreachable)) {
+      other.withTimeouts(Duration.ofMillis(200), Duration.ofMinutes(10)).lag(group);
+    } catch (CallException e) {
+      System.out.println(e.getMessage());
+    }
+  }
+
+  private static void printReason(Runnable call) {
+    try {
+      call.run();
+    } catch (CallException e) {
+      System.out.println("reason " + e.reason());
+    } catch (CommitException e) {
+      System.out.println("reason " + e.reason());
+    } catch (LookupException e) {
+      System.out.println("reason " + e.reason());
+    }
+  }
+}

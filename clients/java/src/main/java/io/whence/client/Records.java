@@ -1,0 +1,149 @@
+package io.whence.client;
+
+import io.grpc.Deadline;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.whence.v1.ExportRange;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.ExportRecordsResponse;
+import io.whence.v1.ExportServiceGrpc;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Queue;
+
+/**
+ * Yields each partition's matching records in offset order, exactly once. After a lost connection,
+ * it retries for the client's timeout and continues where it stopped. It can be iterated once. Not
+ * thread-safe.
+ */
+public final class Records implements Iterable<LogRecord>, AutoCloseable {
+  /**
+   * Explains a short or empty result: the records that were examined, and those that were omitted
+   * because they could not be decoded, are not JSON for {@link Filter#where}, or have no event
+   * time.
+   */
+  public record Counts(long examined, long undecodable, long notJson, long withoutEventTime) {}
+
+  private final Calls calls;
+  private final ExportRecordsRequest.Builder request;
+  private final Queue<LogRecord> received = new ArrayDeque<>();
+  private Counts counts = new Counts(0, 0, 0, 0);
+
+  /** The unread offsets, in the order of the current call's ranges. */
+  private List<ExportRange.Builder> ranges;
+
+  private BlockingClientCall<?, ExportRecordsResponse> call;
+
+  Records(Calls calls, ExportRecordsRequest.Builder request, Window window) {
+    this.calls = calls;
+    this.request =
+        request.setFromMs(window.start().toEpochMilli()).setToMs(window.end().toEpochMilli());
+    request.setSource(window.source).setIsolationLevel(window.isolation);
+    this.ranges = window.exportRanges().stream().map(ExportRange::toBuilder).toList();
+  }
+
+  /** Returns the counts so far. */
+  public Counts counts() {
+    return counts;
+  }
+
+  @Override
+  public Iterator<LogRecord> iterator() {
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        while (received.isEmpty() && !ranges.isEmpty()) {
+          receive();
+        }
+        return !received.isEmpty();
+      }
+
+      @Override
+      public LogRecord next() {
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
+        return received.remove();
+      }
+    };
+  }
+
+  private void receive() {
+    Deadline deadline = null;
+    try {
+      for (int attempt = 1; ; attempt++) {
+        try {
+          read();
+          return;
+        } catch (StatusException e) {
+          call = null;
+          deadline = deadline == null ? calls.deadline() : deadline;
+          var error = e.getStatus().asRuntimeException(e.getTrailers());
+          if (!Retry.waitToRetry(Failure.of(error), attempt, deadline)) {
+            throw calls.failed(error);
+          }
+          calls.channel().resetConnectBackoff();
+        }
+      }
+    } catch (InterruptedException e) {
+      throw calls.interrupted(e);
+    }
+  }
+
+  private void read() throws StatusException, InterruptedException {
+    if (call == null) {
+      ranges = ranges.stream().filter(each -> each.getStartOffset() < each.getEndOffset()).toList();
+      if (ranges.isEmpty()) {
+        return;
+      }
+      request.clearRanges();
+      ranges.forEach(request::addRanges);
+      call = ExportServiceGrpc.newBlockingV2Stub(calls.channel()).exportRecords(request.build());
+    }
+    ExportRecordsResponse response = call.read();
+    if (response == null) {
+      ranges = List.of();
+    } else {
+      add(response);
+    }
+  }
+
+  private void add(ExportRecordsResponse response) {
+    if ((request.getDecode() && !response.getDecoded())
+        || (request.getHeadersCount() > 0 && !response.getHeadersFiltered())
+        || (request.getWhereCount() > 0 && !response.hasCounts())) {
+      close();
+      throw new UnsupportedOperationException(
+          "the server ignored decode, header or where; upgrade it");
+    }
+    counts =
+        new Counts(
+            counts.examined() + response.getCounts().getExamined(),
+            counts.undecodable() + response.getUndecodableOmittedCount(),
+            counts.notJson() + response.getCounts().getNotJson(),
+            counts.withoutEventTime() + response.getWithoutEventTimeCount());
+    for (var chunk : response.getChunksList()) {
+      ExportRange.Builder range = ranges.get(chunk.getRangeIndex());
+      chunk
+          .getRecordsList()
+          .forEach(
+              record -> received.add(LogRecord.of(range.getTopic(), range.getPartition(), record)));
+      range.setStartOffset(chunk.getNextOffset()).clearLastLeaderEpoch();
+      if (chunk.hasLastLeaderEpoch()) {
+        range.setLastLeaderEpoch(chunk.getLastLeaderEpoch());
+      }
+    }
+  }
+
+  /** Cancels the stream. */
+  @Override
+  public void close() {
+    if (call != null) {
+      call.cancel("closed", null);
+    }
+    ranges = List.of();
+    received.clear();
+  }
+}

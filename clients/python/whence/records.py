@@ -1,0 +1,139 @@
+"""Streams the records of a window, and resumes after a lost connection."""
+
+import json
+import time
+from collections.abc import Generator, Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from decimal import Decimal
+from typing import Any
+
+import grpc
+
+from whence.errors import CallFailed, Failure, ServerTooOld
+from whence.results import Window, _time, _to_ms
+from whence.retry import wait_to_retry
+from whence.v1.export_service_pb2 import ExportRange, ExportRecordsRequest, ExportRecordsResponse
+from whence.v1.export_service_pb2_grpc import ExportServiceStub
+from whence.v1.log_service_pb2 import ReadRecord
+
+
+@dataclass(frozen=True)
+class Record:
+    topic: str
+    partition: int
+    offset: int
+    time: datetime | None
+    event_time: datetime | None
+    key: bytes | None
+    value: bytes | None
+    headers: list[tuple[str, bytes | None]]
+    decoded_key: str | None
+    """With `decode`, the JSON of a key that has a schema."""
+    decoded_value: str | None
+    decode_error: str | None
+    """Why the key or value could not be decoded."""
+
+    def json(self) -> Any:
+        """Parses the decoded value, or a plain JSON value. Fractions become Decimal, so that no digit is lost."""
+        return json.loads(self.decoded_value or self.value or "null", parse_float=Decimal)
+
+
+class Records(Iterator[Record]):
+    """Yields each partition's matching records in offset order, exactly once. Not thread-safe.
+
+    Its counts explain a short or empty result: the records that were `examined`, and those that were omitted because
+    they were `undecodable`, `not_json` for a `where` filter, or `without_event_time`.
+    """
+
+    def __init__(
+        self, export: ExportServiceStub, server: str, request: ExportRecordsRequest, window: Window, timeout: float
+    ) -> None:
+        self.examined = self.undecodable = self.not_json = self.without_event_time = 0
+        request.from_ms, request.to_ms = _to_ms(window.start), _to_ms(window.end)
+        self._records = self._resume(export, server, request, _ranges(window), timeout)
+
+    def __next__(self) -> Record:
+        return next(self._records)
+
+    def close(self) -> None:
+        """Cancels the stream."""
+        self._records.close()
+
+    def _resume(
+        self,
+        export: ExportServiceStub,
+        server: str,
+        request: ExportRecordsRequest,
+        ranges: list[ExportRange],
+        timeout: float,
+    ) -> Generator[Record, None, None]:
+        attempt, deadline = 0, 0.0
+        while ranges := [each for each in ranges if each.start_offset < each.end_offset]:
+            del request.ranges[:]
+            request.ranges.extend(ranges)
+            stream = export.ExportRecords(request)
+            try:
+                for response in stream:
+                    attempt = 0
+                    yield from self._read(request, response, ranges)
+                return
+            except grpc.RpcError as error:
+                attempt += 1
+                if attempt == 1:
+                    deadline = time.monotonic() + timeout
+                if not wait_to_retry(Failure.of(error), attempt, deadline):
+                    raise CallFailed(server, error) from None
+            finally:
+                stream.cancel()
+
+    def _read(
+        self, request: ExportRecordsRequest, response: ExportRecordsResponse, ranges: list[ExportRange]
+    ) -> Iterator[Record]:
+        if (
+            (request.decode and not response.decoded)
+            or (request.headers and not response.headers_filtered)
+            or (request.where and not response.HasField("counts"))
+        ):
+            raise ServerTooOld("the server ignored `decode`, `headers` or `where`; upgrade it")
+        self.examined += response.counts.examined
+        self.not_json += response.counts.not_json
+        self.undecodable += response.undecodable_omitted_count
+        self.without_event_time += response.without_event_time_count
+        for chunk in response.chunks:
+            remaining = ranges[chunk.range_index]
+            yield from (_record(remaining, record) for record in chunk.records)
+            remaining.start_offset = chunk.next_offset
+            remaining.ClearField("last_leader_epoch")
+            if chunk.HasField("last_leader_epoch"):
+                remaining.last_leader_epoch = chunk.last_leader_epoch
+
+
+def _ranges(window: Window) -> list[ExportRange]:
+    """Includes the offsets that a bounded window did not search, so that no late record is missed."""
+    ranges = []
+    for (topic, partition), found in window.partitions.items():
+        start, end = found.start_offset, found.end_offset
+        if rest := found._unsearched:
+            start, end = min(start, rest.start_offset) if start < end else rest.start_offset, max(end, rest.end_offset)
+        topic_id = window._topic_ids[topic]
+        ranges.append(
+            ExportRange(topic=topic, topic_id=topic_id, partition=partition, start_offset=start, end_offset=end)
+        )
+    return ranges
+
+
+def _record(source: ExportRange, record: ReadRecord) -> Record:
+    return Record(
+        source.topic,
+        source.partition,
+        record.info.offset,
+        _time(record.info, "timestamp_ms"),
+        _time(record, "event_time_ms"),
+        record.key if record.HasField("key") else None,
+        record.value if record.HasField("value") else None,
+        [(header.key, header.value if header.HasField("value") else None) for header in record.headers],
+        record.decoded_key.json or None,
+        record.decoded_value.json or None,
+        record.decoded_value.error or record.decoded_key.error or None,
+    )
