@@ -166,7 +166,8 @@ final class MemoryResolver {
     }
     long fromMs = searchResult == Result.FOUND ? hit.timestampMs() : Long.MIN_VALUE;
     requireReadable(log, result.logStartOffset(), result.endOffset(), fromMs, isolation);
-    result.setAffectedByDeletion(log.mayHaveDeletedAtOrAfter(fromMs));
+    result.setAffectedByDeletion(
+        log.mayHaveDeletedAtOrAfter(Math.min(fromMs, Long.MAX_VALUE - 1) + 1));
     if (searchResult == Result.NONE) {
       return setEmptyOrNoTimestampOutcome(search, result);
     }

@@ -96,7 +96,8 @@ final class PositionResolver {
     search.requireReadable(
         logStartOffset, endOffset, hit.map(RecordStamp::timestampMs).orElse(Long.MIN_VALUE));
     boolean affectedByDeletion =
-        search.mayHaveDeletedAtOrAfter(hit.map(RecordStamp::timestampMs).orElse(0L));
+        search.mayHaveDeletedAtOrAfter(
+            hit.map(record -> Math.min(record.timestampMs(), Long.MAX_VALUE - 1) + 1).orElse(0L));
     return hit.map(record -> foundResolution(record.offset(), record, 0, affectedByDeletion))
         .orElseGet(() -> noMatchResolution(Outcome.NO_TIMESTAMP, affectedByDeletion));
   }

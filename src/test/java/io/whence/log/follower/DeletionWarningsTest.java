@@ -133,7 +133,7 @@ class DeletionWarningsTest {
     forEachSource(
         log("80 70 63 64", 1), (name, log) -> assertThat(log.apply(isFlagged)).as(name).isTrue());
     forEachSource(
-        log("1 2 3 4", 1), (name, log) -> assertThat(log.apply(isFlagged)).as(name).isFalse());
+        log("1 2 3 90", 1), (name, log) -> assertThat(log.apply(isFlagged)).as(name).isFalse());
   }
 
   @Test
