@@ -11,7 +11,7 @@ import java.util.Set;
  * come from one clock. Thread-safe.
  */
 public final class Outages<K> implements Retries.OutageTracker<K> {
-  /** A failure this long after the previous one starts a new outage. */
+  /** How long an outage that reached the limit is remembered without a further failure. */
   private static final long MEMORY_MS = 120_000;
 
   /** Every call may retry this long, because its first error can be due to outdated metadata. */
@@ -20,24 +20,28 @@ public final class Outages<K> implements Retries.OutageTracker<K> {
   private static final int MAX_KEYS = 100_000;
 
   private final long limitMs;
+  private final long requestTimeoutMs;
   private final Map<K, Outage> outages =
       CacheBuilder.newBuilder().maximumSize(MAX_KEYS).<K, Outage>build().asMap();
 
-  private record Outage(long startMs, long lastFailureMs) {
-    Outage extend(Outage newer) {
-      return newer.startMs - lastFailureMs > MEMORY_MS
-          ? newer
-          : new Outage(startMs, newer.lastFailureMs);
-    }
-  }
+  private record Outage(long startMs, long lastFailureMs) {}
 
   public Outages(RetryPolicy policy) {
     limitMs = policy.limit().toMillis();
+    requestTimeoutMs = policy.requestTimeout().toMillis();
+  }
+
+  /** A short outage that no call has observed for a while may have ended, as an election does. */
+  private Outage extend(Outage older, Outage newer) {
+    boolean reachedLimit = older.lastFailureMs - older.startMs >= limitMs;
+    return newer.startMs - older.lastFailureMs > (reachedLimit ? MEMORY_MS : requestTimeoutMs)
+        ? newer
+        : new Outage(older.startMs, newer.lastFailureMs);
   }
 
   @Override
   public boolean recordFailure(K key, long waitingSinceMs, long nowMs) {
-    Outage outage = outages.merge(key, new Outage(waitingSinceMs, nowMs), Outage::extend);
+    Outage outage = outages.merge(key, new Outage(waitingSinceMs, nowMs), this::extend);
     return nowMs - outage.startMs < limitMs || nowMs - waitingSinceMs < MIN_RETRY_MS;
   }
 

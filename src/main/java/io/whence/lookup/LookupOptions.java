@@ -48,4 +48,15 @@ public record LookupOptions(
     return new LookupOptions(
         isolation, limits, peers, brokerWait, localOnly, maxStalenessMs, false);
   }
+
+  public LookupOptions withoutRetries() {
+    return new LookupOptions(
+        isolation,
+        limits,
+        peers,
+        brokerWait.withoutRetries(),
+        localOnly,
+        maxStalenessMs,
+        mayRequestIndexes);
+  }
 }

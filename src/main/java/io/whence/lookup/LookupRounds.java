@@ -1,5 +1,6 @@
 package io.whence.lookup;
 
+import com.google.common.collect.Comparators;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.whence.model.ErrorReason;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LookupRounds {
   private static final Duration BACKOFF = Duration.ofMillis(25);
+  private static final Duration CROWDED_WAIT = Duration.ofSeconds(1);
   private static final WhenceException TIMED_OUT =
       WhenceException.of(
           ErrorReason.LEADER_UNAVAILABLE,
@@ -86,7 +88,10 @@ final class LookupRounds {
     if (round == null) {
       return wait.pause(BACKOFF);
     }
-    return wait.await(round.timeout(), round::send, responses -> responses)
+    // A round waits out an election while it holds a permit.
+    Duration timeout =
+        wait.isCrowded() ? Comparators.min(round.timeout(), CROWDED_WAIT) : round.timeout();
+    return wait.await(timeout, round::send, responses -> responses)
         .replaceWith(TIMED_OUT)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(WhenceException.class::cast)

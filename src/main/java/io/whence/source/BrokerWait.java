@@ -103,13 +103,18 @@ public record BrokerWait(
    * election. Emits false immediately if the call may not retry or too few permits are free.
    */
   public Uni<Boolean> backOff(Duration delay) {
-    if (!mayRetry || permits.availablePermits() <= RESERVED_PERMITS) {
+    if (!mayRetry || isCrowded()) {
       return Uni.createFrom().item(false);
     }
     return await(delay, CompletableFuture<Void>::new, List::of)
         .replaceWith(true)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(false);
+  }
+
+  /** Returns whether only the permits for calls whose partitions are healthy remain. */
+  public boolean isCrowded() {
+    return permits.availablePermits() <= RESERVED_PERMITS;
   }
 
   private Uni<Void> resumeAfter(CompletableFuture<?> event, Runnable onWake) {

@@ -119,6 +119,13 @@ class RetriesTest {
   }
 
   @Test
+  void twoElectionsAMinuteApart_areSeparateOutages() {
+    assertThat(outages.recordFailure("moving", 0, 8_000)).isTrue();
+
+    assertThat(outages.recordFailure("moving", 68_000, 76_000)).isTrue();
+  }
+
+  @Test
   void manyCallsBackingOff_leavePermitsForHealthyCalls() {
     List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
     for (int i = 0; i < 256; i++) {

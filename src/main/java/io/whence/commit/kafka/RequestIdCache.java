@@ -133,6 +133,15 @@ final class RequestIdCache {
       }
     }
 
+    /** Returns the time until the latest deadline of a waiting call. */
+    @Override
+    public long remainingNanos() {
+      return waitingCalls.stream()
+          .mapToLong(Cancellation::remainingNanos)
+          .max()
+          .orElse(Long.MAX_VALUE);
+    }
+
     /**
      * Registers a call as waiting for the results, and returns whether that call must start a new
      * attempt. The caller must hold the cache's lock.

@@ -84,10 +84,12 @@ interface EpochEndOffsets {
 
   private static Uni<Function<Key, Ends>> lookUp(
       CallScope scope, LogSource source, Set<Key> keys, boolean confirm) {
-    // A local-only lookup may query other Whence nodes, but not the brokers.
+    // A local-only lookup may query other Whence nodes, but not the brokers. The offsets are
+    // useful without this check, so it does not wait for an election.
     LookupOptions options =
         PeerReplicas.options(scope, IsolationLevel.READ_UNCOMMITTED, ScanLimits.DEFAULT)
             .withLocalOnly(!confirm)
+            .withoutRetries()
             .withoutIndexRequests();
     return PartitionLookups.openWithCachedMetadata(source, options)
         .run(

@@ -150,11 +150,19 @@ public final class CommitForwarder {
     long sentMs = in.readLong();
     UUID id = in.readUuid();
     Cancellation cancelledOrExpired =
-        () -> {
-          cancellation.check();
-          if (Math.abs(clock.millis() - sentMs) > MAX_AGE.toMillis()) {
-            throw WhenceException.of(
-                ErrorReason.DEADLINE_EXCEEDED, "the forwarded commit has expired");
+        new Cancellation() {
+          @Override
+          public long remainingNanos() {
+            return cancellation.remainingNanos();
+          }
+
+          @Override
+          public void check() {
+            cancellation.check();
+            if (Math.abs(clock.millis() - sentMs) > MAX_AGE.toMillis()) {
+              throw WhenceException.of(
+                  ErrorReason.DEADLINE_EXCEEDED, "the forwarded commit has expired");
+            }
           }
         };
     return runLocally(new CommitCall(readRequest(in), id, false), cancelledOrExpired)

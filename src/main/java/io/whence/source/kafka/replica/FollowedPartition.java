@@ -81,6 +81,8 @@ public final class FollowedPartition implements PartitionFeed {
   /** The log end before a divergence or reset that has not been reported yet, or -1. */
   private volatile long endBeforeTruncation = -1;
 
+  private volatile boolean wasReset;
+
   /** Receives the end offsets before and after Kafka lost records that the replica had. */
   @FunctionalInterface
   public interface TruncationListener {
@@ -375,7 +377,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void fetched(ByteBuffer batches, FetchedBounds bounds) {
-    reportTruncation();
+    reportTruncation(bounds);
     applyChange(
         () -> {
           log.advanceLogStartOffset(Math.min(bounds.logStartOffset(), log.position().nextOffset()));
@@ -388,7 +390,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void unchanged(FetchedBounds lastBounds) {
-    reportTruncation();
+    reportTruncation(lastBounds);
     if (isRecentlyApplied(lastBounds)) {
       if (state.markCaughtUp(lastBounds.asOfNanos())) {
         log.notifyWatchers();
@@ -505,6 +507,7 @@ public final class FollowedPartition implements PartitionFeed {
   @Override
   public void outOfRange() {
     endBeforeTruncation = Math.max(endBeforeTruncation, endOffset());
+    wasReset = true;
     state.markNotCaughtUp();
     resetOffsetLookup.lookUp(this, startPosition -> pendingChange.set(() -> moveTo(startPosition)));
   }
@@ -514,12 +517,15 @@ public final class FollowedPartition implements PartitionFeed {
    * divergence point can take several steps. A reset after retention moves the end forwards
    * instead.
    */
-  private void reportTruncation() {
+  private void reportTruncation(FetchedBounds leader) {
     long previousEnd = endBeforeTruncation;
     if (previousEnd >= 0) {
       endBeforeTruncation = -1;
-      if (endOffset() < previousEnd) {
-        truncationListener.truncated(previousEnd, endOffset());
+      // A reset replica starts again far below the records that Kafka has kept.
+      long newEnd = wasReset ? leader.highWatermark() : endOffset();
+      wasReset = false;
+      if (newEnd < previousEnd) {
+        truncationListener.truncated(previousEnd, newEnd);
       }
     }
   }
