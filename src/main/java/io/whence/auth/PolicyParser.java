@@ -38,11 +38,6 @@ public final class PolicyParser {
     return Files.readAllBytes(file);
   }
 
-  /** Parses a policy and resolves its relative paths against the working directory. */
-  public static Policy parse(byte[] yaml) {
-    return parse(yaml, Path.of("policy.yaml"));
-  }
-
   /**
    * Parses a policy, and throws {@link InvalidPolicyException} at the first error. Relative paths
    * are resolved against the directory of {@code file}.

@@ -31,16 +31,6 @@ public final class ResetPlanner {
     this.clock = clock;
   }
 
-  /** Plans a reset without reading from other Whence nodes. */
-  public Uni<List<PlannedReset>> plan(
-      ResetRequest request,
-      LogSource source,
-      ScanLimits limits,
-      BrokerWait wait,
-      PlanningExceptionHandler exceptionHandler) {
-    return plan(request, source, limits, wait, exceptionHandler, PeerViews.NONE);
-  }
-
   /**
    * Plans a reset and emits one result per partition, in request order. The caller must refresh the
    * topics' metadata from the brokers immediately before this call.

@@ -38,11 +38,6 @@ public final class ResetPlans {
     this.random = random;
   }
 
-  /** Stores a plan that stays valid even if partitions are added to its topics. */
-  public ResetPlan store(String source, String group, List<PlannedReset> partitions) {
-    return store(source, group, partitions, Set.of());
-  }
-
   /**
    * Stores a plan under a new ID. The plan becomes outdated if the partition count of any topic in
    * {@code wholeTopics} changes.

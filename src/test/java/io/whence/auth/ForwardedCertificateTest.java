@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.ManualClock;
+import io.whence.testkit.Policies;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ForwardedCertificateTest {
   private final Authenticator authenticator =
       new Authenticator(
-          PolicyParser.parse(
+          Policies.parse(
               "trusted-proxies: [127.0.0.6, 127.1.0.0/17, '::1']\ngrants: []".getBytes(UTF_8)),
           new ManualClock(0),
           Runnable::run);
@@ -65,7 +66,7 @@ class ForwardedCertificateTest {
       String yaml =
           "grants: {principals: 'cert:%s', permissions: lookup, sources: a, topics: a}"
               .formatted(granted);
-      Policy policy = PolicyParser.parse(yaml.getBytes(UTF_8));
+      Policy policy = Policies.parse(yaml.getBytes(UTF_8));
       assertThat(spellings).allMatch(subject -> isGranted(policy, subject));
       assertThat(isGranted(policy, name + "=ac,O=X")).isFalse();
     }

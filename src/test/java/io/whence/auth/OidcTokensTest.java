@@ -7,6 +7,7 @@ import com.google.gson.Gson;
 import io.whence.model.WhenceException;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OidcIssuer;
+import io.whence.testkit.Policies;
 import io.whence.testkit.TextCalls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -267,7 +268,7 @@ class OidcTokensTest {
   }
 
   private static Policy policy(String oidc) {
-    return PolicyParser.parse((oidc + TextCalls.tokens("ci") + "grants: []").getBytes(UTF_8));
+    return Policies.parse((oidc + TextCalls.tokens("ci") + "grants: []").getBytes(UTF_8));
   }
 
   private String verify(String token) {

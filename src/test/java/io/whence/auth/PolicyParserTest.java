@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.testkit.Policies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class PolicyParserTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
   void policyWithBomAndCrlf_grantsExactlyTheListedResources(String charset) throws IOException {
     Grants grants =
-        PolicyParser.parse(("\uFEFF" + VALID.replace("\n", "\r\n")).getBytes(charset))
+        Policies.parse(("\uFEFF" + VALID.replace("\n", "\r\n")).getBytes(charset))
             .entitlements(new Principal("cert:CN=app,O=Example", List.of(), 0), 0)
             .grants();
 
@@ -72,7 +73,7 @@ class PolicyParserTest {
       """)
   void invalidPolicy_errorHasLineNumberAndDoesNotLeakSecrets(
       String from, String to, String message) {
-    assertThatThrownBy(() -> PolicyParser.parse(VALID.replace(from, to).getBytes(UTF_8)))
+    assertThatThrownBy(() -> Policies.parse(VALID.replace(from, to).getBytes(UTF_8)))
         .isInstanceOf(InvalidPolicyException.class)
         .hasMessageStartingWith(message)
         .hasMessageNotContaining("secret");
@@ -102,9 +103,9 @@ class PolicyParserTest {
       """)
   void suspiciousPolicyEntry_producesWarningWithLineAndColumn(
       String from, String to, String message) {
-    assertThat(PolicyParser.parse(VALID.getBytes(UTF_8)).warnings()).isEmpty();
+    assertThat(Policies.parse(VALID.getBytes(UTF_8)).warnings()).isEmpty();
     String yaml = VALID.replace(from, to.replace("HASH", "a".repeat(64)));
-    assertThat(PolicyParser.parse(yaml.getBytes(UTF_8)).warnings())
+    assertThat(Policies.parse(yaml.getBytes(UTF_8)).warnings())
         .singleElement()
         .asString()
         .startsWith(message)
@@ -124,7 +125,7 @@ class PolicyParserTest {
             token-endpoint: https://tokens.invalid:8443/token
         """;
     ConsoleClient client =
-        PolicyParser.parse((VALID + oidc).getBytes(UTF_8)).consoleClient().orElseThrow();
+        Policies.parse((VALID + oidc).getBytes(UTF_8)).consoleClient().orElseThrow();
 
     assertThat(client.scope()).isEqualTo("openid api://whence/use");
     assertThat(client.origins())
@@ -134,7 +135,7 @@ class PolicyParserTest {
   @Test
   void nonBreakingSpace_isNamedInTheSyntaxError() {
     byte[] yaml = VALID.replace("principals: ", "principals:\u00A0").getBytes(UTF_8);
-    assertThatThrownBy(() -> PolicyParser.parse(yaml))
+    assertThatThrownBy(() -> Policies.parse(yaml))
         .hasMessageEndingWith("replace the non-breaking space on line 2");
   }
 
@@ -142,7 +143,7 @@ class PolicyParserTest {
   void docsExamplePolicyWithTwoOidcIssuers_appliesEachGrantToOneIssuerOnly() throws IOException {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[2].split("```")[0];
-    Policy policy = PolicyParser.parse(example.getBytes(UTF_8));
+    Policy policy = Policies.parse(example.getBytes(UTF_8));
     String account = ":system:serviceaccount:billing:app";
 
     assertThat(List.of("oidc" + account, "oidc@k8s" + account, "role:sre", "role@k8s:sre"))
@@ -161,10 +162,10 @@ class PolicyParserTest {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[1].split("```")[0];
     Principal sre = new Principal("oidc:a", List.of("role:sre"), 0);
-    Policy base = PolicyParser.parse(Files.readAllBytes(Path.of("k8s/base/policy.yaml")));
+    Policy base = Policies.parse(Files.readAllBytes(Path.of("k8s/base/policy.yaml")));
 
     assertThat(
-            PolicyParser.parse(example.getBytes(UTF_8))
+            Policies.parse(example.getBytes(UTF_8))
                 .entitlements(sre, 0)
                 .grants()
                 .allowsAny(Permission.RESET))

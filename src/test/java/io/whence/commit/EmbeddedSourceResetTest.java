@@ -7,6 +7,7 @@ import static io.whence.commit.GroupsDir.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
@@ -91,9 +92,11 @@ class EmbeddedSourceResetTest {
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, failure) -> {
                   throw failure;
-                })
+                },
+                PeerViews.NONE)
             .await()
-            .indefinitely());
+            .indefinitely(),
+        Set.of());
   }
 
   private List<AppliedReset> apply(ResetPlan plan) {

@@ -7,7 +7,6 @@ import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.whence.auth.Authenticator;
-import io.whence.auth.PolicyParser;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.local.EmbeddedGroupOffsets;
 import io.whence.commit.local.GroupOptions;
@@ -37,6 +36,7 @@ import io.whence.source.SourceCatalog;
 import io.whence.source.embedded.EmbeddedOptions;
 import io.whence.source.embedded.EmbeddedSource;
 import io.whence.testkit.ManualClock;
+import io.whence.testkit.Policies;
 import io.whence.testkit.TextCalls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -83,7 +83,7 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
   private final Server server;
   private final ManagedChannel channel;
   private volatile Authenticator policy =
-      new Authenticator(PolicyParser.parse("grants: []".getBytes(UTF_8)), clock, workers);
+      new Authenticator(Policies.parse("grants: []".getBytes(UTF_8)), clock, workers);
 
   PolicyServer(Path directory, boolean hasPolicy, boolean readOnly) throws IOException {
     addSource(directory, "a");
@@ -196,7 +196,7 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
            sources: '*', topics: '*', groups: '*'}
         """
             + rest;
-    policy = policy.withPolicy(PolicyParser.parse(yaml.getBytes(UTF_8)));
+    policy = policy.withPolicy(Policies.parse(yaml.getBytes(UTF_8)));
   }
 
   /** Commits offset 2 for each topic. */

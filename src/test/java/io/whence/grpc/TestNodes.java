@@ -10,7 +10,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.smallrye.mutiny.Uni;
 import io.whence.app.tls.GrpcTlsConfiguration;
 import io.whence.auth.Authenticator;
-import io.whence.auth.PolicyParser;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Member;
 import io.whence.commit.GroupOffsets;
@@ -59,6 +58,7 @@ import io.whence.source.embedded.EmbeddedOptions;
 import io.whence.source.embedded.EmbeddedSource;
 import io.whence.source.kafka.membership.NodeKey;
 import io.whence.testkit.ManualClock;
+import io.whence.testkit.Policies;
 import io.whence.testkit.StubLogSource;
 import io.whence.testkit.TextCalls;
 import java.io.IOException;
@@ -222,7 +222,7 @@ final class TestNodes implements AutoCloseable {
           policy.isEmpty()
               ? null
               : new Authenticator(
-                  PolicyParser.parse(policy.getBytes(StandardCharsets.UTF_8)), clock, workers);
+                  Policies.parse(policy.getBytes(StandardCharsets.UTF_8)), clock, workers);
       server =
           listen(
               new Dispatcher(

@@ -12,6 +12,7 @@ import io.whence.log.file.LeaderEpochCheckpoint;
 import io.whence.log.file.LogEvents;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.index.LogMemory;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -291,7 +292,8 @@ class CrossSourceResetTest {
                 mirror.source,
                 ScanLimits.DEFAULT,
                 BrokerWaits.inline(Cancellation.NONE),
-                (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "failed"))
+                (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "failed"),
+                PeerViews.NONE)
             .await()
             .indefinitely()
             .get(0);

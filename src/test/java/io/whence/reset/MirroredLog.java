@@ -4,6 +4,7 @@ import io.whence.commit.Group;
 import io.whence.commit.MapGroupOffsets;
 import io.whence.log.LogSnapshot;
 import io.whence.log.TestLogs;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -127,7 +128,8 @@ final class MirroredLog implements AutoCloseable {
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> {
                   throw fault;
-                })
+                },
+                PeerViews.NONE)
             .await()
             .indefinitely()
             .get(0);

@@ -3,6 +3,7 @@ package io.whence.reset;
 import io.whence.commit.Group;
 import io.whence.commit.MapGroupOffsets;
 import io.whence.log.TestLogs;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -69,7 +70,8 @@ final class PlannerLogs implements AutoCloseable {
             source,
             ScanLimits.DEFAULT,
             BrokerWaits.inline(Cancellation.NONE),
-            (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "the server failed"))
+            (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "the server failed"),
+            PeerViews.NONE)
         .await()
         .indefinitely();
   }

@@ -3,6 +3,7 @@ package io.whence.reset;
 import io.whence.commit.Group;
 import io.whence.commit.MapGroupOffsets;
 import io.whence.log.LogSnapshot;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -122,7 +123,8 @@ final class RandomResets {
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> {
                   throw fault;
-                })
+                },
+                PeerViews.NONE)
             .await()
             .indefinitely()
             .get(0);

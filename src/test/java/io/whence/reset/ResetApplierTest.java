@@ -52,7 +52,7 @@ class ResetApplierTest {
   }
 
   private ResetPlan plan(ResetTarget target, TopicPartition... partitions) {
-    return plans.store(logs.source.name(), GROUP, logs.plan(target, partitions));
+    return plans.store(logs.source.name(), GROUP, logs.plan(target, partitions), Set.of());
   }
 
   private List<AppliedReset> apply(ResetPlan plan, FallbackDecision decision) {

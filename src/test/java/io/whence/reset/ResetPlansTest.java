@@ -48,7 +48,7 @@ class ResetPlansTest {
   @Test
   void storedResetPlan_canBeFoundByIdUntilItExpires() {
     ResetPlans plans = plans(10, 100);
-    ResetPlan plan = plans.store("s", "g", skipped(2));
+    ResetPlan plan = plans.store("s", "g", skipped(2), Set.of());
 
     clock.advance(TTL_MS - 1);
 
@@ -64,7 +64,7 @@ class ResetPlansTest {
     Set<String> ids = new HashSet<>();
 
     for (int i = 0; i < 1_000; i++) {
-      ids.add(plans.store("s", "g", skipped(1)).id());
+      ids.add(plans.store("s", "g", skipped(1), Set.of()).id());
     }
 
     assertThat(ids).hasSize(1_000).allMatch(id -> id.matches("[A-Za-z0-9_-]{22}"));
@@ -73,10 +73,10 @@ class ResetPlansTest {
   @Test
   void planLimitExceeded_evictsOldestPlan() {
     ResetPlans plans = plans(2, 100);
-    ResetPlan first = plans.store("s", "g", skipped(1));
-    ResetPlan second = plans.store("s", "g", skipped(1));
+    ResetPlan first = plans.store("s", "g", skipped(1), Set.of());
+    ResetPlan second = plans.store("s", "g", skipped(1), Set.of());
 
-    ResetPlan third = plans.store("s", "g", skipped(1));
+    ResetPlan third = plans.store("s", "g", skipped(1), Set.of());
 
     assertUnknown(plans, first.id());
     assertThat(plans.find(second.id())).isEqualTo(second);
@@ -86,15 +86,15 @@ class ResetPlansTest {
   @Test
   void partitionLimitExceeded_evictsOldestPlansButNeverTheNewest() {
     ResetPlans plans = plans(10, 10);
-    ResetPlan four = plans.store("s", "g", skipped(4));
-    ResetPlan six = plans.store("s", "g", skipped(6));
+    ResetPlan four = plans.store("s", "g", skipped(4), Set.of());
+    ResetPlan six = plans.store("s", "g", skipped(6), Set.of());
     assertThat(plans.find(four.id())).isEqualTo(four);
 
-    ResetPlan one = plans.store("s", "g", skipped(1));
+    ResetPlan one = plans.store("s", "g", skipped(1), Set.of());
     assertUnknown(plans, four.id());
     assertThat(plans.find(six.id())).isEqualTo(six);
 
-    ResetPlan many = plans.store("s", "g", skipped(50));
+    ResetPlan many = plans.store("s", "g", skipped(50), Set.of());
     assertUnknown(plans, six.id());
     assertUnknown(plans, one.id());
     assertThat(plans.find(many.id())).isEqualTo(many);
@@ -104,11 +104,11 @@ class ResetPlansTest {
   @Test
   void storingNewPlan_evictsExpiredPlans() {
     ResetPlans plans = plans(10, 100);
-    plans.store("s", "g", skipped(1));
-    plans.store("s", "g", skipped(1));
+    plans.store("s", "g", skipped(1), Set.of());
+    plans.store("s", "g", skipped(1), Set.of());
     clock.advance(TTL_MS);
 
-    plans.store("s", "g", skipped(1));
+    plans.store("s", "g", skipped(1), Set.of());
 
     assertThat(plans.size()).isEqualTo(1);
   }
@@ -116,12 +116,12 @@ class ResetPlansTest {
   @Test
   void renewPlan_restartsItsExpiryTimer() {
     ResetPlans plans = plans(10, 100);
-    ResetPlan plan = plans.store("s", "g", skipped(1));
+    ResetPlan plan = plans.store("s", "g", skipped(1), Set.of());
     clock.advance(TTL_MS - 1);
 
     plans.renew(plan.id());
     clock.advance(TTL_MS - 1);
-    plans.store("s", "g", skipped(1));
+    plans.store("s", "g", skipped(1), Set.of());
 
     assertThat(plans.find(plan.id())).isEqualTo(plan);
     clock.advance(1);
@@ -139,7 +139,7 @@ class ResetPlansTest {
                     CompletableFuture.runAsync(
                         () -> {
                           for (int i = 0; i < 2_000; i++) {
-                            plans.store("s", "g", skipped(1 + i % 9));
+                            plans.store("s", "g", skipped(1 + i % 9), Set.of());
                             assertThat(plans.size()).isLessThanOrEqualTo(50);
                           }
                         }))

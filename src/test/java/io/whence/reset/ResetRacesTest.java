@@ -50,7 +50,7 @@ class ResetRacesTest {
 
   private ResetPlan plan(long offset) {
     return plans.store(
-        logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(offset), PARTITIONS));
+        logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(offset), PARTITIONS), Set.of());
   }
 
   private List<AppliedReset> apply(ResetPlan plan) {

@@ -24,7 +24,10 @@ class ResetReadBackTest {
           new ResetPlans(new PlanLimits(Duration.ofMinutes(1), 10, 100), logs.clock, new Random(1));
       ResetPlan plan =
           plans.store(
-              logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(2), partition(0)));
+              logs.source.name(),
+              GROUP,
+              logs.plan(new ResetTarget.Offset(2), partition(0)),
+              Set.of());
       FallbackDecision none = new FallbackDecision(FallbackChoice.REFUSE, Set.of());
 
       var applied =

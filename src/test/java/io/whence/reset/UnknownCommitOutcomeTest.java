@@ -42,7 +42,8 @@ class UnknownCommitOutcomeTest {
   }
 
   private ResetPlan plan(TopicPartition... partitions) {
-    return plans.store(logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(2), partitions));
+    return plans.store(
+        logs.source.name(), GROUP, logs.plan(new ResetTarget.Offset(2), partitions), Set.of());
   }
 
   private List<AppliedReset> apply(ResetPlan plan) {

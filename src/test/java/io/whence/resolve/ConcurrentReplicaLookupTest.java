@@ -15,6 +15,7 @@ import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.BruteForce;
+import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,7 +71,7 @@ class ConcurrentReplicaLookupTest {
 
   private FollowedLog open() throws IOException {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             new ManualClock(1), Runnable::run, deletion -> {}, 8_000, LogEvents.NOOP);
     return FollowedLog.open(
         directory,

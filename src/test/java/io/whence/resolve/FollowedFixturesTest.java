@@ -12,6 +12,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.testkit.Fixture.Partition;
 import io.whence.testkit.Fixtures;
 import io.whence.testkit.LeaderHistory;
+import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import java.io.IOException;
@@ -71,7 +72,7 @@ class FollowedFixturesTest {
 
   private static FollowedLog open(Path directory, Partition partition) throws IOException {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             new ManualClock(1), Runnable::run, deletion -> {}, 2_000, LogEvents.NOOP);
     return FollowedLog.open(
         directory,

@@ -26,6 +26,7 @@ import io.whence.remote.ViewOracle;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.Directories;
 import io.whence.testkit.LeaderHistory;
+import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import java.io.IOException;
@@ -178,7 +179,7 @@ class FollowedHeadOracleTest {
 
   private static FollowedLog open(Path directory, Random random, long from) throws IOException {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             new ManualClock(1), Runnable::run, deletion -> {}, 2_000, LogEvents.NOOP);
     return FollowedLog.open(
         directory,

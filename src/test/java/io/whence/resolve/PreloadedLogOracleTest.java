@@ -16,7 +16,6 @@ import io.whence.log.preload.Preload;
 import io.whence.log.preload.PreloadOptions;
 import io.whence.log.preload.PreloadSource;
 import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
 import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetRange;
 import io.whence.model.OffsetResolution;
@@ -32,6 +31,7 @@ import io.whence.testkit.BruteForce;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KillHarness;
 import io.whence.testkit.LeaderHistory;
+import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.Seeds;
@@ -315,7 +315,7 @@ class PreloadedLogOracleTest {
         replica,
         new TopicPartition("t", 0),
         LogConfig.of(Map.of("segment.bytes", String.valueOf(segmentBytes))),
-        new LogEnvironment(
+        LogEnvironments.of(
             new ManualClock(1), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP),
         "prod",
         0);

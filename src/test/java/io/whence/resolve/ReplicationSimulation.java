@@ -14,6 +14,7 @@ import io.whence.model.TopicPartition;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.Directories;
 import io.whence.testkit.LeaderHistory;
+import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class ReplicationSimulation {
                 "segment.index.bytes", String.valueOf(random.nextInt(4) == 0 ? 60 : 100_000),
                 "index.interval.bytes", String.valueOf(INTERVALS[random.nextInt(4)])));
     this.environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             new ManualClock(1_000_000),
             Runnable::run,
             deletion -> {},

@@ -15,6 +15,7 @@ import io.whence.record.RecordBatchBuilder;
 import io.whence.record.SourceRecord;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.Directories;
+import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -101,7 +102,7 @@ public final class FollowedAppends {
 
   private static FollowedLog open(Path directory) throws IOException {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             InstantSource.system(),
             Runnable::run,
             deletion -> {},

@@ -19,7 +19,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import io.whence.auth.Authenticator;
 import io.whence.auth.Policy;
-import io.whence.auth.PolicyParser;
 import io.whence.bench.Sample;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
@@ -43,6 +42,7 @@ import io.whence.source.embedded.EmbeddedOptions;
 import io.whence.source.embedded.EmbeddedSource;
 import io.whence.testkit.BytesMarshaller;
 import io.whence.testkit.OidcIssuer;
+import io.whence.testkit.Policies;
 import io.whence.testkit.TextCalls;
 import io.whence.v1.ResolveTimestampResponse;
 import java.io.IOException;
@@ -139,7 +139,7 @@ public final class AccessBenchmark {
           "- {principals: [%s], permissions: lookup, sources: prod, topics: 'team%s.*'}\n"
               .formatted(team < 5 ? "'token:app', 'role:sre'" : "'role:team" + team + "'", team));
     }
-    return PolicyParser.parse(yaml.toString().getBytes(UTF_8));
+    return Policies.parse(yaml.toString().getBytes(UTF_8));
   }
 
   private Channel serve(AccessControl access) throws IOException {

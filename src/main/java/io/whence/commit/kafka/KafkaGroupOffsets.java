@@ -129,14 +129,6 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Creates an instance for a standalone server, with clients that connect through the bootstrap
-   * servers.
-   */
-  public static KafkaGroupOffsets open(KafkaGroupOptions options) {
-    return open(options, new ClientFactory(options.clientConfig()), Optional.empty());
-  }
-
-  /**
    * Creates the clients without waiting for the brokers.
    *
    * @param clients the source's client factory, which caches the broker addresses

@@ -28,27 +28,6 @@ public record LogEnvironment(
     Disk disk,
     LogMemory memory) {
 
-  /** Uses an unshared {@link LogMemory} with default limits. */
-  public LogEnvironment(
-      InstantSource clock,
-      Executor flusher,
-      FileDeleter deleter,
-      int checkpointBytes,
-      LogEvents events,
-      Disk disk) {
-    this(clock, flusher, deleter, checkpointBytes, events, disk, LogMemory.defaults());
-  }
-
-  /** Uses the real file system. */
-  public LogEnvironment(
-      InstantSource clock,
-      Executor flusher,
-      FileDeleter deleter,
-      int checkpointBytes,
-      LogEvents events) {
-    this(clock, flusher, deleter, checkpointBytes, events, Disk.REAL);
-  }
-
   /** Deletes files after a delay that lets readers of older snapshots finish. */
   @FunctionalInterface
   public interface FileDeleter {

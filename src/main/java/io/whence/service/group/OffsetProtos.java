@@ -43,11 +43,6 @@ final class OffsetProtos {
       histories = new HashMap<>();
   private final EnumMap<OffsetStatus, Integer> statusCounts = new EnumMap<>(OffsetStatus.class);
 
-  /** Creates a converter that returns up to {@code maxChanges} history entries per offset. */
-  OffsetProtos(CallScope scope, LogSource source, GroupOffsets groups, int maxChanges) {
-    this(scope, source, groups, maxChanges, EpochEndOffsets.local(source));
-  }
-
   OffsetProtos(
       CallScope scope,
       LogSource source,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.kafka.client.ClientFactory;
+import io.whence.testkit.KafkaGroups;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -80,7 +81,7 @@ class ClientSettingsTest {
     assertThatThrownBy(() -> new KafkaGroupOptions.RequestCacheLimits(Duration.ofMinutes(1), 0))
         .isInstanceOf(IllegalArgumentException.class);
     KafkaGroupOptions bad = options(Duration.ofSeconds(1), Map.of("bootstrap.servers", "no port"));
-    assertThatThrownBy(() -> KafkaGroupOffsets.open(bad))
+    assertThatThrownBy(() -> KafkaGroups.open(bad))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("source 'prod'");
   }

@@ -9,6 +9,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaGroups;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.Tags;
 import java.time.Duration;
@@ -68,7 +69,7 @@ class LostCoordinatorIT {
   }
 
   private static KafkaGroupOffsets open(KafkaCluster cluster, ExecutorService worker) {
-    return KafkaGroupOffsets.open(
+    return KafkaGroups.open(
         new KafkaGroupOptions(
             "prod",
             Map.of("bootstrap.servers", cluster.bootstrapServers()),

@@ -8,6 +8,7 @@ import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
+import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +62,7 @@ public final class Follower implements AutoCloseable {
           }
         };
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             new ManualClock(1_000_000), Runnable::run, this::deleteLater, 16 << 20, events, disk);
     try {
       return FollowedLog.open(directory, PARTITION, config, environment, "prod", startOffset);

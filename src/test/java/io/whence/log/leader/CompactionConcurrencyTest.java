@@ -10,6 +10,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.OffsetRange;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
+import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ class CompactionConcurrencyTest {
 
   private PartitionLog open() throws IOException {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             () -> Instant.ofEpochMilli(1_000_000),
             threads,
             deletions::add,

@@ -13,6 +13,7 @@ import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
 import io.whence.resolve.LogResolver;
+import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,7 +54,7 @@ public final class ManualClockLog implements LogEvents, AutoCloseable {
       config.put(settings[i].toString(), settings[i + 1].toString());
     }
     LogEnvironment environment =
-        new LogEnvironment(clock, this::runOnDisk, removed -> {}, CHECKPOINT_BYTES, this);
+        LogEnvironments.of(clock, this::runOnDisk, removed -> {}, CHECKPOINT_BYTES, this);
     try {
       log = PartitionLogLoader.open(directory, PARTITION, LogConfig.of(config), environment, 0, 0);
     } catch (IOException e) {

@@ -8,7 +8,6 @@ import io.smallrye.mutiny.Uni;
 import io.whence.auth.Credentials;
 import io.whence.auth.Permission;
 import io.whence.auth.Policy;
-import io.whence.auth.PolicyParser;
 import io.whence.auth.Principal;
 import io.whence.commit.ChangeCause;
 import io.whence.commit.CommitEntry;
@@ -27,6 +26,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.DownloadPurpose;
 import io.whence.source.KafkaStatistics;
 import io.whence.source.TopicActivity;
+import io.whence.testkit.Policies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccessCheckingViewsTest {
   private final List<String> lines = new ArrayList<>();
   private final Policy policy =
-      PolicyParser.parse(
+      Policies.parse(
           """
       grants:
       - {principals: anonymous, permissions: reset, sources: a, topics: orders, groups: '*'}

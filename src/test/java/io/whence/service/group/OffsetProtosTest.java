@@ -10,7 +10,6 @@ import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -20,6 +19,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceKind;
 import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.StubLogSource;
 import io.whence.v1.GroupQuery;
@@ -59,7 +59,7 @@ class OffsetProtosTest {
             directory,
             new TopicPartition("t", 0),
             LogConfig.of(Map.of()),
-            new LogEnvironment(
+            LogEnvironments.of(
                 new ManualClock(1), Runnable::run, deletion -> {}, 16 << 20, LogEvents.NOOP),
             "prod",
             0);

@@ -10,6 +10,7 @@ import io.whence.lag.LagMonitor;
 import io.whence.lag.LagMonitors;
 import io.whence.lag.LagSurvey;
 import io.whence.lag.TopicLag;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
@@ -86,7 +87,8 @@ class UnindexedGroupsTest {
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> {
                   throw fault;
-                })
+                },
+                PeerViews.NONE)
             .await()
             .indefinitely()
             .get(0));

@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.file.LogEvents;
@@ -16,6 +17,7 @@ import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
+import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +47,7 @@ class FollowingHealthTest {
   @BeforeEach
   void open() throws IOException {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     for (int i = 0; i < 2; i++) {
       FollowedLog log =
@@ -58,7 +60,13 @@ class FollowingHealthTest {
               0);
       partitions.add(
           new FollowedPartition(
-              "prod", new TopicId(new UUID(1, 2)), log, new ResetOffsetLookup(null, null), MAX));
+              "prod",
+              new TopicId(new UUID(1, 2)),
+              log,
+              new ResetOffsetLookup(null, null),
+              MAX,
+              Bandwidth.UNLIMITED,
+              false));
     }
   }
 

@@ -3,6 +3,7 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.log.file.DirectoryLock;
 import io.whence.log.file.LogEvents;
 import io.whence.log.segment.LogEnvironment;
@@ -11,6 +12,7 @@ import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
+import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +34,7 @@ class KafkaTopicCacheTest {
 
   private KafkaTopicCache topics() {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     return new KafkaTopicCache(
         "prod",
@@ -47,7 +49,13 @@ class KafkaTopicCacheTest {
                 throw new IllegalStateException("disk full");
               }
               return new FollowedPartition(
-                  "cluster", id, log, new ResetOffsetLookup(null, null), Duration.ofSeconds(1));
+                  "cluster",
+                  id,
+                  log,
+                  new ResetOffsetLookup(null, null),
+                  Duration.ofSeconds(1),
+                  Bandwidth.UNLIMITED,
+                  false);
             },
             new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()))),
         (name, id) -> Integer.MAX_VALUE);

@@ -3,6 +3,7 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.ScriptedBroker;
 import io.whence.kafka.client.ScriptedCluster;
@@ -12,7 +13,6 @@ import io.whence.kafka.protocol.fetch.ReplicaFetcher;
 import io.whence.kafka.protocol.fetch.ScriptedFetcher;
 import io.whence.kafka.protocol.logend.LogEndBatch;
 import io.whence.log.file.LogEvents;
-import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -24,6 +24,7 @@ import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.BrokerWaits;
+import io.whence.testkit.LogEnvironments;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -79,7 +80,7 @@ class LeaderFaultsTest {
         new ReplicaStore(
             "prod",
             directory,
-            new LogEnvironment(
+            LogEnvironments.of(
                 InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP),
             (topicId, localLog) ->
                 new FollowedPartition(
@@ -87,7 +88,9 @@ class LeaderFaultsTest {
                     topicId,
                     localLog,
                     new ResetOffsetLookup(start, fetchers),
-                    Duration.ofMinutes(1)),
+                    Duration.ofMinutes(1),
+                    Bandwidth.UNLIMITED,
+                    false),
             fetchers);
     return new KafkaTopicCache("prod", store, (name, topicId) -> Integer.MAX_VALUE);
   }

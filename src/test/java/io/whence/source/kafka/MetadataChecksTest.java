@@ -15,6 +15,7 @@ import io.whence.source.MetadataCheck;
 import io.whence.source.kafka.KafkaAdmin.Topic;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.ReplicaFetchers;
+import io.whence.testkit.LogEnvironments;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -51,7 +52,7 @@ class MetadataChecksTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     topics =
         new KafkaTopicCache(

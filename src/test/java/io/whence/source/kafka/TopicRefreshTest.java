@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.index.LogMemory;
@@ -20,6 +21,7 @@ import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
+import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +78,7 @@ class TopicRefreshTest {
   @BeforeEach
   void createRefresh() {
     LogEnvironment environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     topics =
         new KafkaTopicCache(
@@ -148,7 +150,8 @@ class TopicRefreshTest {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
-    return new FollowedPartition("prod", id, log, new ResetOffsetLookup(null, null), LIMIT);
+    return new FollowedPartition(
+        "prod", id, log, new ResetOffsetLookup(null, null), LIMIT, Bandwidth.UNLIMITED, false);
   }
 
   private SourceHealth currentHealth() {

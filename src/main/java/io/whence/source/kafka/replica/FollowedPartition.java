@@ -89,16 +89,6 @@ public final class FollowedPartition implements PartitionFeed {
     void truncated(long previousEnd, long newEnd);
   }
 
-  /** Creates a replica without a bandwidth limit. */
-  public FollowedPartition(
-      String source,
-      TopicId topicId,
-      FollowedLog log,
-      ResetOffsetLookup resetOffsetLookup,
-      Duration maxStaleness) {
-    this(source, topicId, log, resetOffsetLookup, maxStaleness, Bandwidth.UNLIMITED, false);
-  }
-
   /**
    * Creates a replica whose fetch bandwidth is limited until it has caught up.
    *

@@ -10,9 +10,9 @@ import io.whence.log.follower.BackfillLog;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicPartition;
 import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -121,7 +121,7 @@ class CompactionStatusTest {
 
   private void open() throws IOException {
     var environment =
-        new LogEnvironment(
+        LogEnvironments.of(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     log =
         FollowedLog.open(

@@ -1,5 +1,6 @@
 package io.whence.source.kafka.replica;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
@@ -8,6 +9,7 @@ import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -33,7 +35,7 @@ public final class TestPartitions {
 
   TestPartitions(Path directory, StartOffsets rule, ReplicaFetchers fetchers, LogEvents events) {
     this.environment =
-        new LogEnvironment(InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, events);
+        LogEnvironments.of(InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, events);
     this.directory = directory;
     this.rule = rule;
     this.fetchers = fetchers;
@@ -59,7 +61,9 @@ public final class TestPartitions {
           id(name.topic()),
           log,
           new ResetOffsetLookup(rule, fetchers),
-          Duration.ofSeconds(30));
+          Duration.ofSeconds(30),
+          Bandwidth.UNLIMITED,
+          false);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
