@@ -94,7 +94,43 @@ record CliResult(String command, int exitCode, JsonArray output) {
 
   /** Asserts that this result equals the released one, apart from added JSON fields. */
   void assertCompatibleWith(CliResult released, String context) {
-    assertThat(values()).as("%s: whence %s", context, command).containsAll(released.values());
+    assertThat(values())
+        .as("%s: whence %s", context, command)
+        .containsAll(released.withoutDeletedRecords().correctedValues());
+  }
+
+  /**
+   * Returns a released result's values with the wider deletion warning. The replica of "live" never
+   * saw its deleted records, and its first records are out of order, so it cannot rule out that one
+   * was in this window.
+   */
+  private List<String> correctedValues() {
+    List<String> values = values();
+    if (command.startsWith("window --source live --topic orders --from 2024-03-05T00:00:00Z")) {
+      String flag = "output[0].results[0].answers[0].startCut = ";
+      values.replaceAll(value -> value.equals(flag + false) ? flag + true : value);
+    }
+    return values;
+  }
+
+  /** Earlier releases counted the two deleted records in the first segment of a trimmed log. */
+  private CliResult withoutDeletedRecords() {
+    if (!command.matches("describe --source (embedded|old) --topic orders .*")) {
+      return this;
+    }
+    JsonArray corrected = output.deepCopy();
+    for (JsonElement element : corrected.get(0).getAsJsonObject().getAsJsonArray("partitions")) {
+      JsonObject partition = element.getAsJsonObject();
+      long logStart = partition.get("logStartOffset").getAsLong();
+      if (logStart > 0) {
+        JsonObject timestamps = partition.getAsJsonObject("timestamps");
+        timestamps.addProperty(
+            "recordCount", Long.toString(timestamps.get("recordCount").getAsLong() - 2));
+        timestamps.addProperty(
+            "minTimestampMs", logStart == 10 ? "1710115200000" : "1709380800000");
+      }
+    }
+    return new CliResult(command, exitCode, corrected);
   }
 
   private List<String> values() {
