@@ -1,11 +1,18 @@
 package io.whence.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.whence.testkit.KafkaBroker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,7 +35,7 @@ class CompatibilityIT {
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#all")
   void dataWrittenByEarlierRelease_isReusedAndGivesTheSameResults(
-      Baseline baseline, @TempDir Path temp) throws IOException {
+      Baseline baseline, @TempDir Path temp) throws Exception {
     Path work = temp.toRealPath();
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("broker", work))) {
       for (String snapshot : Baseline.SNAPSHOTS) {
@@ -38,9 +45,34 @@ class CompatibilityIT {
             deployment.run(released.command()).assertCompatibleWith(released, snapshot);
           }
           assertReused(baseline, snapshot, deployment);
-          baseline.assertContainedIn(PublicNames.ofServer(deployment.server()));
+          assertPublicNames(baseline, deployment, broker);
         }
       }
+    }
+  }
+
+  /** The trend gauge is absent while unknown, so this briefly adds a group that has caught up. */
+  private static void assertPublicNames(
+      Baseline baseline, Deployment deployment, KafkaBroker broker) throws Exception {
+    TopicPartition partition = new TopicPartition("orders", 0);
+    try (Admin admin = broker.admin()) {
+      long end =
+          admin
+              .listOffsets(Map.of(partition, OffsetSpec.latest()))
+              .partitionResult(partition)
+              .get()
+              .offset();
+      admin
+          .alterConsumerGroupOffsets("current", Map.of(partition, new OffsetAndMetadata(end)))
+          .all()
+          .get();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  deployment.server().get("/q/metrics").body().contains("whence_group_lag_trend{"));
+      baseline.assertContainedIn(PublicNames.ofServer(deployment.server()));
+      admin.deleteConsumerGroups(List.of("current")).all().get();
     }
   }
 
@@ -67,7 +99,7 @@ class CompatibilityIT {
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#sinceEventTime")
   void eventTimeIndexesDecodedOutputAndResumeFilesOfEarlierRelease_giveTheSameResults(
-      Baseline baseline, @TempDir Path temp) throws IOException {
+      Baseline baseline, @TempDir Path temp) throws Exception {
     Path work = temp.toRealPath();
     Path home = baseline.unpack("records", work);
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("records-broker", work))) {
