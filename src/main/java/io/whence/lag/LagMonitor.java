@@ -109,8 +109,11 @@ public final class LagMonitor {
       // Read the topic ID after the log, so that a recreation of the topic in between is detected.
       Optional<TopicId> topicId = source.topic(topic).topicId();
       var view = new UnreadCache.View(cache, retention(topic).mayCompact());
+      long maxAgeMs = retention(topic).maxAgeMs();
+      committed.ifPresent(
+          offset -> SegmentAges.requestFromPeer(log, offset.nextOffset(), maxAgeMs));
       PartitionLag lag = reader.lag(committed, topicId, log, nowMs, view);
-      return segmentAges.addTo(lag, topic, log, retention(topic).maxAgeMs());
+      return segmentAges.addTo(lag, topic, log, maxAgeMs);
     }
 
     /** Starts collecting a group's lag in a topic. */

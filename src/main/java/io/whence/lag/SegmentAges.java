@@ -2,10 +2,13 @@ package io.whence.lag;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.math.LongMath;
 import io.whence.model.ErrorReason;
 import io.whence.model.RecordStamp;
 import io.whence.model.WhenceException;
 import io.whence.remote.RemoteSearch;
+import io.whence.remote.ResponsePending;
+import io.whence.resolve.CombinedView;
 import io.whence.resolve.LogView;
 
 /**
@@ -17,11 +20,29 @@ import io.whence.resolve.LogView;
 final class SegmentAges {
   private static final int CAPACITY = 10_000;
 
-  private record Key(String topic, RecordStamp record, boolean expired) {}
+  private record Key(String topic, long committed, RecordStamp record, boolean expired) {}
 
   /** Keeps stopped groups from costing a fetch in every poll. */
   private final Cache<Key, Long> newestNeighborMs =
       CacheBuilder.newBuilder().maximumSize(CAPACITY).build();
+
+  /**
+   * Another Whence node serves only one round of searches, so the neighbors must be requested
+   * before the age of the next unread record is known. Other views read them only if needed.
+   */
+  static void requestFromPeer(LogView log, long committed, long maxAgeMs) {
+    if (maxAgeMs < 0 || log instanceof CombinedView) {
+      return;
+    }
+    for (long offset :
+        new long[] {Math.max(0, committed - 1), LongMath.saturatedAdd(committed, 1)}) {
+      try {
+        var unused = log.recordAt(offset);
+      } catch (ResponsePending | WhenceException e) {
+        // The search is queued. If it is needed, addTo waits for it or sees the failure.
+      }
+    }
+  }
 
   /** Reads the neighbors of the next unread record if it is older than half of the retention. */
   PartitionLag addTo(PartitionLag lag, String topic, LogView log, long maxAgeMs) {
@@ -29,11 +50,11 @@ final class SegmentAges {
     if (maxAgeMs < 0 || ageMs <= maxAgeMs / 2 || lag.status() != LagStatus.BEHIND) {
       return lag;
     }
-    Key key = new Key(topic, lag.nextUnread().orElseThrow(), ageMs > maxAgeMs);
+    Key key = new Key(topic, lag.committed(), lag.nextUnread().orElseThrow(), ageMs > maxAgeMs);
     Long newestMs = newestNeighborMs.getIfPresent(key);
     if (newestMs == null) {
       try {
-        long offset = key.record.offset();
+        long offset = lag.committed();
         newestMs =
             Math.max(timestampAt(log, offset - 1), key.expired ? timestampAt(log, offset + 1) : -1);
       } catch (WhenceException e) {
