@@ -352,7 +352,14 @@ spec:
             description: 'Group {{ $labels.group }} consumes more slowly than records arrive, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
             runbook_url: 'docs/runbooks.md#whencegrouplaggrows'
         - alert: WhenceGroupNearRetention
-          expr: 'min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) < 21600 and min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) < max by (namespace, job, source, group, topic) (whence_group_lag_seconds)'
+          # A late record can give a healthy group or a pausing job a time lag above its margin.
+          expr: >-
+            min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) < 21600
+            and min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds)
+            < max by (namespace, job, source, group, topic) (whence_group_lag_seconds)
+            unless max by (namespace, job, source, group, topic) (whence_group_lag_catch_up_seconds) == 0
+            unless (min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) > 3600
+            and max by (namespace, job, source, group, topic) (min_over_time(whence_group_lag_catch_up_seconds[50m])) == 0)
           for: 5m
           labels:
             severity: warning

@@ -105,6 +105,9 @@ tests:
       - {series: 'whence_group_lag_seconds{instance="a",source="prod",group="late",topic="t"}', values: 582800+60x20}
       - {series: 'whence_group_lag_retention_margin_seconds{instance="a",source="prod",group="short-retention",topic="t"}', values: 3590x20}
       - {series: 'whence_group_lag_seconds{instance="a",source="prod",group="short-retention",topic="t"}', values: 10x20}
+      - {series: 'whence_group_lag_retention_margin_seconds{instance="a",source="prod",group="late-record",topic="t"}', values: 600x20}
+      - {series: 'whence_group_lag_seconds{instance="a",source="prod",group="late-record",topic="t"}', values: 86400x20}
+      - {series: 'whence_group_lag_catch_up_seconds{instance="a",source="prod",group="late-record",topic="t"}', values: 0x20}
       - {series: 'whence_group_lag_retention_margin_seconds{instance="a",source="prod",group="safe",topic="t"}', values: 86400x20}
       - {series: 'whence_group_lag_seconds{instance="a",source="prod",group="safe",topic="t"}', values: 518400x20}
     alert_rule_test:

@@ -1,6 +1,7 @@
 package io.whence.lag;
 
 import static io.whence.lag.LagForecast.TOLERATED_LAG_MS;
+import static java.util.Comparator.comparingLong;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +21,27 @@ final class CommitSeries {
   /**
    * The lag at the first sample after a commit.
    *
-   * @param backlog the offset lag; 0 if the commit passed the log end of the previous sample
+   * @param backlog the offset lag; 0 if the commit passed a recent log end
    * @param timeLagMs negative if unknown
    * @param gapMs the time since the previous sample, within which the commit happened
    */
   record Commit(long timeMs, long backlog, long timeLagMs, long gapMs) {
-    /** Sums the last commits of partitions. The time lag is a high percentile, to skip outliers. */
+    /**
+     * Sums the last commits of partitions. The time lag is the one that covers nine tenths of the
+     * backlog, so that a hot partition counts and an outlier among many does not.
+     */
     static Commit sum(List<Commit> commits, long nowMs) {
-      long[] timeLags = commits.stream().mapToLong(Commit::timeLagMs).sorted().toArray();
+      long backlog = commits.stream().mapToLong(Commit::backlog).sum();
+      long uncovered = backlog - backlog / 10;
+      long timeLagMs = 0;
+      for (Commit commit : commits.stream().sorted(comparingLong(Commit::timeLagMs)).toList()) {
+        timeLagMs = uncovered > 0 ? commit.timeLagMs : timeLagMs;
+        uncovered -= commit.backlog;
+      }
       return new Commit(
           (long) commits.stream().mapToLong(Commit::timeMs).average().orElse((double) nowMs),
-          commits.stream().mapToLong(Commit::backlog).sum(),
-          commits.isEmpty() ? 0 : timeLags[(timeLags.length - 1) * 9 / 10],
+          backlog,
+          timeLagMs,
           commits.stream().mapToLong(Commit::gapMs).max().orElse(0));
     }
   }
@@ -101,7 +111,7 @@ final class CommitSeries {
     if (windowMs < 4 * gapMs) {
       return trend;
     }
-    if (!isTolerated() && (hasTimes ? driftMs > toleranceMs && growth > 0 : growth > 2 * noise)) {
+    if (!isTolerated() && (hasTimes ? driftMs > toleranceMs && growth > 0 : growth > noise)) {
       return LagTrend.FALLING_BEHIND;
     }
     boolean holdsDistance = hasTimes ? Math.abs(driftMs) <= toleranceMs : growth >= -noise;

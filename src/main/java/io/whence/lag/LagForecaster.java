@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the progress of one source's groups in each partition and topic. Thread-safe. */
 final class LagForecaster {
   /** The estimated heap usage of one group's progress in one partition. */
-  static final int PARTITION_BYTES = 500;
+  static final int PARTITION_BYTES = 550;
 
   @GuardedBy("this")
   private final ExpiringMap<PartitionKey, PartitionProgress> partitions;

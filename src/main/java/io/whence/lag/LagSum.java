@@ -57,15 +57,16 @@ public final class LagSum {
   }
 
   /**
-   * Replaces the worst partition's trend with that of the topic's total lag, unless a partition is
-   * stalled or all keep up. A partition that is clearly slower than the rest determines the
-   * catch-up time.
+   * Replaces the worst partition's trend with that of the topic's total lag. A topic is stalled if
+   * any partition is, and keeps up only if all do. A partition that is clearly slower than the rest
+   * determines the catch-up time.
    */
   void judgeByTotal(LagForecast total) {
     LagForecast worst = forecast;
     if (worst == null
         || worst.trend() == LagTrend.STALLED
-        || (worst.keepsUp() && total.trend() == LagTrend.UNKNOWN)) {
+        || (worst.keepsUp() && total.trend() == LagTrend.UNKNOWN)
+        || (total.keepsUp() && !worst.keepsUp())) {
       return;
     }
     boolean hasSlowest =

@@ -11,12 +11,15 @@ final class PartitionProgress {
   /** Closer samples can come from concurrent requests and arrive out of order. */
   static final long MIN_INTERVAL_MS = 1_000;
 
+  /** A commit that passes a log end of this age keeps up, however often callers take samples. */
+  private static final long MARK_MS = 30_000;
+
   private static final long MIN_STALL_MS = 60_000;
 
   /** The commit interval to assume at first. A longer one may only reflect an idle partition. */
   private static final long MAX_ASSUMED_INTERVAL_MS = 540_000;
 
-  /** A partition without a consumer may be waiting for an hourly job until its lag is this old. */
+  /** A partition without a consumer may be waiting for an hourly job for this long. */
   private static final long MAX_PAUSE_MS = 5_400_000;
 
   /** Commits are ignored for this long after a pause, so that a short job has no trend. */
@@ -48,6 +51,8 @@ final class PartitionProgress {
   }
 
   private Sample latest;
+  private Sample mark;
+  private Sample nextMark;
   private @Nullable CommitSeries commits;
   private long arrivals;
   private long committedAtMs;
@@ -56,6 +61,12 @@ final class PartitionProgress {
   private long pausedAtMs;
   private boolean unassigned;
   private boolean stalled;
+
+  /** Whether the last commit kept up, and its records had not waited long. */
+  private boolean wasPrompt;
+
+  /** Whether a record has proved older than the last catch-up, so that time lag overstates. */
+  private boolean hasOldTimestamps;
 
   /** The time lag without the effect of late records; negative if unknown. */
   private long delayMs;
@@ -66,7 +77,7 @@ final class PartitionProgress {
   private long overdueMs;
 
   PartitionProgress(Sample first) {
-    latest = first;
+    latest = mark = nextMark = first;
     delayMs = first.timeLagMs;
   }
 
@@ -85,6 +96,10 @@ final class PartitionProgress {
       return;
     }
     unassigned = assigned == Assigned.UNKNOWN ? unassigned : assigned == Assigned.NO;
+    if (sample.timeMs - nextMark.timeMs >= MARK_MS) {
+      mark = nextMark;
+      nextMark = sample;
+    }
     arrivals = sample.end - latest.end;
     if (commits != null) {
       commits.addArrivals(arrivals, gapMs);
@@ -99,41 +114,48 @@ final class PartitionProgress {
   }
 
   private void addCommit(Sample sample, long gapMs, Siblings siblings) {
-    boolean keepsUp = !sample.behind || (sample.next >= latest.end && gapMs <= TOLERATED_LAG_MS);
+    boolean keptUp =
+        !sample.behind
+            || (sample.next >= mark.end && sample.timeMs - mark.timeMs <= TOLERATED_LAG_MS);
     if (sample.committed > latest.committed) {
-      learnInterval(sample.timeMs, keepsUp, siblings);
+      wasPrompt = keptUp && delayMs < 2 * MAX_ASSUMED_INTERVAL_MS;
+      learnInterval(sample.timeMs, keptUp, siblings);
     }
-    keptUpAtMs = keepsUp ? latest.timeMs : keptUpAtMs;
+    keptUpAtMs = keptUp ? mark.timeMs : keptUpAtMs;
     long sinceKeptUpMs = sample.timeMs - keptUpAtMs;
-    if (keepsUp || (sample.timeLagMs < 0 && sinceKeptUpMs < TOLERATED_LAG_MS)) {
+    if (keptUp) {
       delayMs = 0;
+      hasOldTimestamps = false;
     } else if (latest.timeLagMs >= 0 && sample.timeLagMs > latest.timeLagMs + gapMs) {
-      delayMs -=
-          delayMs < 0
-              ? 0
-              : Math.min(delayMs, waitMs); // The next record is older than its predecessor.
+      // The next record is older than its predecessor, so assume that the lag is unchanged.
+      delayMs -= Math.max(0, Math.min(delayMs, waitMs));
     } else {
+      hasOldTimestamps |= sample.timeLagMs > sinceKeptUpMs;
       delayMs = Math.min(sample.timeLagMs, sinceKeptUpMs);
     }
+    long timeLagMs = delayMs;
+    if (hasOldTimestamps || delayMs < 0) {
+      timeLagMs = sinceKeptUpMs < TOLERATED_LAG_MS ? 0 : -1;
+    }
     var commit =
-        new Commit(sample.timeMs, keepsUp ? 0 : sample.end - sample.committed, delayMs, gapMs);
+        new Commit(sample.timeMs, keptUp ? 0 : sample.end - sample.committed, timeLagMs, gapMs);
     if (commits != null) {
       commits.add(commit);
-    } else if (keepsUp || sample.timeMs - pausedAtMs >= JOB_MS) {
+    } else if (keptUp || sample.timeMs - pausedAtMs >= JOB_MS) {
       commits = new CommitSeries(commit);
     }
     waitMs = overdueMs = 0;
     stalled = false;
   }
 
-  private void learnInterval(long nowMs, boolean keepsUp, Siblings siblings) {
+  private void learnInterval(long nowMs, boolean keptUp, Siblings siblings) {
     long seenMs = committedAtMs == 0 ? 0 : nowMs - committedAtMs;
     // A stall is not a commit interval, but a consumer may have started to commit less often.
     seenMs =
         Math.min(
             MAX_ASSUMED_INTERVAL_MS, stalled ? Math.max(MIN_STALL_MS, 2 * intervalMs) : seenMs);
     boolean mayCommitRarely = intervalMs == 0 || intervalMs >= MAX_ASSUMED_INTERVAL_MS;
-    if (keepsUp && mayCommitRarely && overdueMs > MAX_ASSUMED_INTERVAL_MS) {
+    if (keptUp && mayCommitRarely && overdueMs > MAX_ASSUMED_INTERVAL_MS) {
       seenMs = overdueMs;
     }
     // Forget slowly, because a rebalance causes an early commit.
@@ -147,16 +169,18 @@ final class PartitionProgress {
 
   private void addWait(long nowMs, long gapMs, Siblings siblings) {
     waitMs += gapMs;
-    if (Math.max(delayMs, waitMs) >= MAX_PAUSE_MS && unassigned) {
+    if (waitMs >= MAX_PAUSE_MS && unassigned) {
       overdueMs = waitMs;
     } else if (!unassigned) {
       overdueMs += gapMs;
     }
     long knownMs = intervalMs > 0 ? intervalMs : siblings.intervalMs;
     long limitMs = Math.max(MIN_STALL_MS, 2 * (knownMs > 0 ? knownMs : MAX_ASSUMED_INTERVAL_MS));
-    // A consumer that reads its partitions in time order may not have reached this record yet.
+    // A consumer that reads its partitions in time order may not have reached this record yet. That
+    // excuses only a short wait in a partition that kept up before.
     boolean isQueued =
         nowMs - siblings.committedAtMs < limitMs
+            && !(wasPrompt && waitMs >= 2 * MAX_ASSUMED_INTERVAL_MS)
             && (waitMs < Math.min(siblings.delayMs, MAX_ASSUMED_INTERVAL_MS)
                 || (delayMs >= 0 && delayMs < siblings.delayMs + limitMs));
     stalled = overdueMs >= limitMs && !isQueued;

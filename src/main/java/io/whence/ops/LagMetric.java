@@ -45,7 +45,7 @@ enum LagMetric implements Metric {
   CATCH_UP(
       "whence.group.lag.catch.up.seconds",
       Kind.GAUGE,
-      "Estimated time until the group has caught up; 0 if it is keeping up. Absent if it is not catching up, if the estimate would be imprecise, or if a partition has unread records but no committed offset.",
+      "Estimated time until the group has caught up; 0 if it keeps up in every partition. Absent if it is not catching up, if the estimate would be imprecise, or if a partition has unread records but no committed offset.",
       "source",
       "group",
       "topic"),

@@ -16,6 +16,7 @@ import io.whence.testkit.Seeds;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ class LagForecasterTest {
   private double end;
   private double position;
   private long committed;
+  private long lateMs;
 
   private void advance(long ms) {
     for (long passed = 0; passed < ms; passed += TICK_MS) {
@@ -50,7 +52,7 @@ class LagForecasterTest {
 
   private LagForecast sample(String group) {
     long lag = (long) end - committed;
-    long ageMs = (long) (1_000 * (double) lag / Math.max(1, producedPerSecond));
+    long ageMs = (long) (1_000 * (double) lag / Math.max(1, producedPerSecond)) + lateMs;
     var next = new RecordStamp(committed, nowMs - ageMs, TimestampType.CREATE_TIME, 0);
     return add(
         group,
@@ -160,6 +162,74 @@ class LagForecasterTest {
     assertThat(trends(200)).containsOnly(LagTrend.STEADY);
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 2, 3600", "45, 30, 3600", "45, 30, 300", "200, 2, 3600"})
+  void uniformlyLateTimestamps_consumerAtAConstantDistanceDoesNotFallBehind(
+      int behindSeconds, int pollSeconds, int lateSeconds) {
+    lateMs = lateSeconds * 1_000L;
+    commitEveryMs = 1_000;
+    script(0, 100, 1_000);
+    var unused = trends(4);
+    end += 100 * behindSeconds;
+    consumedPerSecond = 100;
+
+    for (int i = 0; i < 7_200 / pollSeconds; i++) {
+      end += 0.1; // The backlog grows by the odd offset.
+      assertThat(poll(1, pollSeconds * 1_000L).trend()).isIn(LagTrend.STEADY, LagTrend.UNKNOWN);
+    }
+  }
+
+  /** Polls a topic whose partitions each get 100 records a second, and are behind as given. */
+  private LagForecast pollTopic(int polls, IntToLongFunction... backlogsBySecond) {
+    LagForecast forecast = LagForecast.UNKNOWN;
+    for (int second = 0; second < 30 * polls; second += 30, nowMs += 30_000) {
+      TopicLagSum sum = sum("g");
+      var bounds = new LogBounds(0, 2_000_000 + 100L * second);
+      for (int partition = 0; partition < backlogsBySecond.length; partition++) {
+        long backlog = backlogsBySecond[partition].applyAsLong(second);
+        long offset = bounds.endOffset() - backlog;
+        var next = new RecordStamp(offset, nowMs - 10 * backlog, TimestampType.CREATE_TIME, 0);
+        var lag =
+            new PartitionLag(
+                LagStatus.BEHIND, offset, bounds, new UnreadRecords(backlog, next, nowMs), nowMs);
+        var unused = sum.add(new TopicPartition("t", partition), lag, Assigned.YES);
+      }
+      forecast = sum.finish(true).forecast();
+    }
+    return forecast;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {100, 4_500, 30_000})
+  void hotPartitionBesideASteadyOne_fallsBehind(long otherBacklog) {
+    LagForecast forecast = pollTopic(30, second -> 180_000 + 20L * second, second -> otherBacklog);
+
+    assertThat(forecast.trend()).isEqualTo(LagTrend.FALLING_BEHIND);
+    assertThat(forecast.catchUpMs()).isEmpty();
+  }
+
+  @Test
+  void partitionFarBehindBesideOneThatKeepsUp_topicDoesNotKeepUp() {
+    LagForecast forecast = pollTopic(40, second -> 180_000, second -> 4_500);
+
+    assertThat(forecast.trend()).isEqualTo(LagTrend.STEADY);
+    assertThat(forecast.keepsUp()).isFalse();
+  }
+
+  @Test
+  void stuckPartitionBesideOneThatKeepsUp_stallsTheTopicWithinMinutes() {
+    assertThat(pollTopic(5, second -> 180_000 + 100L * second, second -> 100).trend())
+        .isEqualTo(LagTrend.STALLED);
+  }
+
+  @Test
+  void partitionSticksBesideOneThatIsHoursBehind_stallsTheTopicWithinTwentyMinutes() {
+    LagForecast forecast =
+        pollTopic(42, second -> 1_080_000, second -> 100 + 100L * Math.max(0, second - 60));
+
+    assertThat(forecast.trend()).isEqualTo(LagTrend.STALLED);
+  }
+
   @Test
   void hourlyCommits_areLearnedAfterTheFirst() {
     commitEveryMs = HOUR_MS;
@@ -196,33 +266,6 @@ class LagForecasterTest {
 
     assertThat(trends(170)).doesNotContain(LagTrend.STALLED).endsWith(LagTrend.UNKNOWN);
     assertThat(trends(20)).endsWith(LagTrend.STALLED);
-  }
-
-  /** The other partition keeps up. Partition 0 starts half an hour behind. */
-  @ParameterizedTest
-  @CsvSource({"0, 5, STALLED", "80, 15, FALLING_BEHIND", "100, 40, STEADY"})
-  void oneLaggingPartition_decidesForTheTopic(int perSecond, int polls, LagTrend expected) {
-    LagTrend trend = LagTrend.UNKNOWN;
-    for (int second = 0; second < 30 * polls; second += 30, nowMs += 30_000) {
-      TopicLagSum sum = sum("g");
-      long logEnd = 180_000 + 100L * second;
-      for (int partition = 0; partition < 2; partition++) {
-        long offset = partition == 0 ? (long) perSecond * second : logEnd - 100;
-        var next =
-            new RecordStamp(offset, nowMs - 10 * (logEnd - offset), TimestampType.CREATE_TIME, 0);
-        var lag =
-            new PartitionLag(
-                LagStatus.BEHIND,
-                offset,
-                new LogBounds(0, logEnd),
-                new UnreadRecords(logEnd - offset, next, nowMs),
-                nowMs);
-        var unused = sum.add(new TopicPartition("t", partition), lag, Assigned.YES);
-      }
-      trend = sum.finish(true).forecast().trend();
-    }
-
-    assertThat(trend).isEqualTo(expected);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whence.lag.AlertReplay.Episode;
 import io.whence.lag.SimulatedGroup.Kind;
 import io.whence.lag.SimulatedGroup.Scenario;
+import io.whence.lag.SimulatedTopic.Lateness;
 import io.whence.lag.SimulatedTopic.Traffic;
 import io.whence.ops.KafkaMetrics;
 import io.whence.ops.LagGauges;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LagSimulationTest {
   private static final List<Integer> PARTITIONS = List.of(1, 3, 12, 48, 200);
   private static final List<Integer> COMMIT_SECONDS = List.of(1, 5, 45, 120, 600);
+
+  private static final String NEAR_RETENTION = "WhenceGroupNearRetention";
 
   @TempDir Path directory;
   private final SoftAssertions softly = new SoftAssertions();
@@ -78,10 +81,16 @@ class LagSimulationTest {
           episodes.stream().filter(each -> each.group().equals(group.scenario.name())).toList());
       checkForecasts(group);
     }
+    printFigures();
+    softly.assertThat(estimateErrors.getCount()).as("catch-up times given").isGreaterThan(100);
+    softly.assertThat(episodes).extracting(Episode::alert).contains(NEAR_RETENTION);
+    softly.assertAll();
+  }
+
+  private void printFigures() {
     System.out.println("misjudged share of a healthy group's polls: " + misjudgedShares);
     System.out.println("time to alert as a share of the deadline: " + deadlineShares);
     System.out.println("relative error of catch-up times: " + estimateErrors);
-    softly.assertAll();
   }
 
   /**
@@ -91,9 +100,7 @@ class LagSimulationTest {
     List<Scenario> scenarios = new ArrayList<>();
     for (Kind kind : Kind.values()) {
       for (Traffic traffic : Traffic.values()) {
-        // A rate means nothing at a few records an hour. Faulty groups are healthy most of the
-        // time.
-        if ((traffic == Traffic.SPARSE) != (kind == Kind.HEALTHY)) {
+        if (!isMeaningful(kind, traffic)) {
           continue;
         }
         for (int i = 0; i < variants; i++) {
@@ -106,12 +113,22 @@ class LagSimulationTest {
                   traffic,
                   partitions,
                   commitSeconds,
-                  random.nextBoolean(),
+                  Lateness.values()[n % Lateness.values().length],
                   random.nextBoolean()));
         }
       }
     }
     return scenarios;
+  }
+
+  /** A rate needs enough records. Groups with a fault are healthy most of the time. */
+  private static boolean isMeaningful(Kind kind, Traffic traffic) {
+    return switch (kind) {
+      case HEALTHY -> traffic == Traffic.SPARSE;
+      case STUCK -> true;
+      case HOT -> traffic == Traffic.SMOOTH;
+      case BATCH, SLOW, VERY_SLOW -> traffic != Traffic.SPARSE;
+    };
   }
 
   private void checkAlerts(SimulatedGroup group, List<Episode> episodes) {
@@ -123,8 +140,9 @@ class LagSimulationTest {
         .as("false alerts of %s", name)
         .noneMatch(each -> group.isHealthyAt(each.start()) || group.isHealthyAt(each.end()))
         .allMatch(
-            each -> each.alert().equals(expected) || each.alert().equals("WhenceGroupBehind"));
-    if (!group.scenario.hasFault()) {
+            each -> List.of(expected, "WhenceGroupBehind", NEAR_RETENTION).contains(each.alert()));
+    // On sparse traffic, no record may reach the stuck partition early enough.
+    if (!group.scenario.hasFault() || group.faultStart > group.faultEnd - 2_400) {
       return;
     }
     int deadline = Math.max(1_800, 4 * group.scenario.commitSeconds());

@@ -1,10 +1,12 @@
 package io.whence.lag;
 
+import io.whence.lag.SimulatedTopic.Lateness;
 import io.whence.lag.SimulatedTopic.Traffic;
 import io.whence.lag.TopicLagSum.Assigned;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,15 +19,16 @@ import java.util.Random;
  */
 final class SimulatedGroup {
   static final int FAULT_SECONDS = 7_200;
-  private static final long EPOCH_MS = 1_700_000_000_000L;
+  static final long EPOCH_MS = 1_700_000_000_000L;
   private static final int DAY = 86_400;
-  private static final Retention RETENTION = Retention.of(Map.of("retention.ms", "604800000"));
 
   enum Kind {
     HEALTHY,
     /** A healthy job that starts every 30 or 60 minutes and exits when it has read everything. */
     BATCH,
     STUCK,
+    /** Reads half of one partition's traffic during the fault, and keeps up with the others. */
+    HOT,
     /** Reads 90% of the traffic during the fault. */
     SLOW,
     /** Reads 30% to 90% of the traffic during the fault. */
@@ -37,7 +40,7 @@ final class SimulatedGroup {
       Traffic traffic,
       int partitions,
       int commitSeconds,
-      boolean late,
+      Lateness lateness,
       boolean transactional) {
     String name() {
       return "%s-%s-%dp-%ds%s%s"
@@ -46,7 +49,7 @@ final class SimulatedGroup {
               traffic,
               partitions,
               commitSeconds,
-              late ? "-late" : "",
+              "-" + lateness,
               transactional ? "-txn" : "");
     }
 
@@ -76,7 +79,9 @@ final class SimulatedGroup {
   private final double recoverySpeed;
   private final int jobPeriod;
   private final int restartInFault;
+  private final Retention retention;
   private double credit;
+  private double hotCredit;
   private int absentUntil;
   private LagForecaster forecaster = new LagForecaster(1_000);
   private int nextPoll;
@@ -87,7 +92,11 @@ final class SimulatedGroup {
     this.random = random;
     topic =
         new SimulatedTopic(
-            scenario.traffic, scenario.partitions, scenario.late, scenario.transactional, random);
+            scenario.traffic,
+            scenario.partitions,
+            scenario.lateness,
+            scenario.transactional,
+            random);
     commitPhases =
         random.ints(Math.min(scenario.partitions, random.nextInt(1, 5)), 0, 600).toArray();
     double rate = Math.max(1, scenario.traffic.batchesPerSecond);
@@ -96,8 +105,12 @@ final class SimulatedGroup {
     recoverySpeed = random.nextDouble(1.3, 2);
     jobPeriod = random.nextInt(1, 3) * 1_800;
     faultStart = scenario.hasFault() ? random.nextInt(3_600, seconds - 4 * FAULT_SECONDS) : seconds;
+    // Three hours of retention bring a stuck group close to it.
+    retention =
+        Retention.of(
+            Map.of("retention.ms", scenario.lateness == Lateness.ALL ? "604800000" : "10800000"));
     faultEnd = faultStart + FAULT_SECONDS;
-    restartInFault = faultStart + random.nextInt(3_600, 6_000);
+    restartInFault = random.nextInt(3_600, 6_000);
   }
 
   /** Returns whether the group has been free of faults for long enough that alerts have ended. */
@@ -118,7 +131,7 @@ final class SimulatedGroup {
     }
     // A server that restarts needs new samples, so the deadline of an alert would not apply.
     boolean mayRestart = second < faultStart - 1_800 || second > recoveredAt;
-    if (second == restartInFault || (mayRestart && random.nextInt(3 * DAY) == 0)) {
+    if (second == faultStart + restartInFault || (mayRestart && random.nextInt(3 * DAY) == 0)) {
       forecaster = new LagForecaster(1_000);
       published = Optional.empty();
       nextPoll = second + random.nextInt(60, 180);
@@ -126,6 +139,8 @@ final class SimulatedGroup {
     if (second >= nextPoll) {
       poll(second);
       nextPoll = second + random.nextInt(30, 32);
+    } else if (second % 14_400 < 600 && second % 2 == 0 && published.isPresent()) {
+      var unused = sample(second); // Someone runs lag --watch for ten minutes.
     }
   }
 
@@ -143,12 +158,7 @@ final class SimulatedGroup {
     boolean isFaulty = second >= faultStart && second < faultEnd;
     boolean isRecovering = second >= faultEnd && second < recoveredAt;
     if (!isRecovering && random.nextInt(DAY / 5) == 0) {
-      topic.commit(0, 1);
-      absentUntil =
-          second + (random.nextInt(5) == 0 ? random.nextInt(45, 120) : random.nextInt(3, 45));
-      for (int member = 0; member < commitPhases.length; member++) {
-        commitPhases[member] = absentUntil - 1;
-      }
+      rebalance(second);
     }
     if (second < absentUntil) {
       return;
@@ -156,16 +166,33 @@ final class SimulatedGroup {
     if (isFaulty && scenario.kind == Kind.STUCK) {
       consume(second, capacity, 0);
       faultStart += topic.hasUnprocessed(0) ? 0 : 1;
+    } else if (isFaulty && scenario.kind == Kind.HOT) {
+      for (hotCredit += 0.5 * produced / scenario.partitions; hotCredit >= 1; hotCredit--) {
+        topic.processNext(0);
+      }
+      consume(second, capacity, 0);
     } else if (isFaulty) {
       consume(second, faultShare * produced, -1);
     } else if (isRecovering) {
-      consume(second, scenario.kind == Kind.STUCK ? capacity : recoverySpeed * produced, -1);
+      boolean skipsPartition = scenario.kind == Kind.STUCK || scenario.kind == Kind.HOT;
+      while (skipsPartition && topic.hasUnprocessed(0)) {
+        topic.processNext(0);
+      }
+      consume(
+          second, skipsPartition ? capacity : recoverySpeed * produced, skipsPartition ? 0 : -1);
     } else {
       consume(second, capacity, -1);
     }
     if (isRecovering && topic.isDrained() && !topic.hasUnprocessed(0)) {
       recoveredAt = second;
     }
+  }
+
+  private void rebalance(int second) {
+    topic.commit(0, 1);
+    absentUntil =
+        second + (random.nextInt(5) == 0 ? random.nextInt(45, 120) : random.nextInt(3, 45));
+    Arrays.fill(commitPhases, absentUntil - 1);
   }
 
   private void consume(int second, double batches, int stuckPartition) {
@@ -177,11 +204,11 @@ final class SimulatedGroup {
     }
   }
 
-  private void poll(int second) {
+  private TopicLag sample(int second) {
     long nowMs = EPOCH_MS + second * 1_000L;
     boolean hasMembers = second >= absentUntil;
     var key = new LagForecaster.Key(scenario.name(), "t", IsolationLevel.READ_UNCOMMITTED);
-    var sum = new TopicLagSum(forecaster.sample(key, nowMs), RETENTION, new AbortedTails());
+    var sum = new TopicLagSum(forecaster.sample(key, nowMs), retention, new AbortedTails());
     for (int partition = 0; partition < scenario.partitions; partition++) {
       var unused =
           sum.add(
@@ -189,8 +216,11 @@ final class SimulatedGroup {
               topic.lag(partition, nowMs),
               hasMembers ? Assigned.YES : Assigned.NO);
     }
-    TopicLag lag =
-        TopicLag.of(key.group(), "t", sum.finish(true), hasMembers ? scenario.partitions : 0);
+    return TopicLag.of(key.group(), "t", sum.finish(true), hasMembers ? scenario.partitions : 0);
+  }
+
+  private void poll(int second) {
+    TopicLag lag = sample(second);
     published = Optional.of(lag);
     LagForecast forecast = lag.forecast();
     if (isHealthyAt(second)) {

@@ -29,6 +29,14 @@ final class SimulatedTopic {
     }
   }
 
+  enum Lateness {
+    NONE,
+    /** Clocks differ by up to four seconds, and one record in a hundred is up to two days late. */
+    SOME,
+    /** Every record is two hours old when it arrives, as in a mirror or a derived topic. */
+    ALL
+  }
+
   private static final class Batch {
     int partition;
     long endOffset;
@@ -37,7 +45,7 @@ final class SimulatedTopic {
   }
 
   private final Traffic traffic;
-  private final boolean hasLateRecords;
+  private final Lateness lateness;
   private final int markerOffsets;
   private final int batchRecords;
   private final Random random;
@@ -57,13 +65,9 @@ final class SimulatedTopic {
   private double untilNextBatch;
 
   SimulatedTopic(
-      Traffic traffic,
-      int partitions,
-      boolean hasLateRecords,
-      boolean transactional,
-      Random random) {
+      Traffic traffic, int partitions, Lateness lateness, boolean transactional, Random random) {
     this.traffic = traffic;
-    this.hasLateRecords = hasLateRecords;
+    this.lateness = lateness;
     this.random = random;
     markerOffsets = transactional ? 1 : 0;
     batchRecords = traffic == Traffic.SMOOTH ? 200 : 1;
@@ -102,14 +106,16 @@ final class SimulatedTopic {
             ? (int) (batchCount++ % written.length)
             : random.nextInt(written.length);
     batch.endOffset = written[batch.partition].endOffset + batchRecords + markerOffsets;
-    batch.timestampMs = nowMs - (hasLateRecords ? latenessMs() : 0);
+    batch.timestampMs = nowMs - latenessMs();
     written[batch.partition].next = batch;
     written[batch.partition] = batch;
     queue.add(batch);
   }
 
-  /** Clocks differ by up to four seconds, and one record in a hundred is up to two days late. */
   private long latenessMs() {
+    if (lateness != Lateness.SOME) {
+      return lateness == Lateness.ALL ? 7_200_000 : 0;
+    }
     int draw = random.nextInt(4_000);
     return draw < 4 ? 172_800_000 : draw < 40 ? 1_800_000 : draw;
   }
@@ -125,6 +131,12 @@ final class SimulatedTopic {
       }
     }
     return Math.min(1, remaining);
+  }
+
+  /** Processes the next batch of a partition that {@link #process} skips. */
+  void processNext(int partition) {
+    processed[partition] =
+        hasUnprocessed(partition) ? processed[partition].next : processed[partition];
   }
 
   boolean isDrained() {
@@ -152,6 +164,8 @@ final class SimulatedTopic {
     }
     var next = new RecordStamp(last.endOffset, last.next.timestampMs, TimestampType.CREATE_TIME, 0);
     var unread = new UnreadRecords(UnreadRecords.UNCOUNTED, next, -1);
-    return new PartitionLag(LagStatus.BEHIND, offset, bounds, unread, nowMs);
+    return new PartitionLag(LagStatus.BEHIND, offset, bounds, unread, nowMs)
+        .withSegmentAgeMs(
+            last.endOffset == 0 ? nowMs - SimulatedGroup.EPOCH_MS : nowMs - last.timestampMs);
   }
 }
