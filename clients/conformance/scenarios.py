@@ -5,7 +5,7 @@ Each library has a program `scenarios SERVER COMMAND...` that looks up 2024-03-0
   consume BOOTSTRAP GROUP once|keep TOPIC TOPIC  prints its assignments and committed records until it gets input
   records TOPIC               prints the records of one hour, and waits for input after the first
   reset RELAY GROUP           plans a reset of `orders`, and applies it through the relay
-  failures UNREACHABLE GROUP  prints the reasons of failing calls, a deleted-record mark and a connection error
+  failures UNREACHABLE GROUP  prints the reasons of failing calls, a deleted-record mark, and two other errors
 """
 
 import base64
@@ -177,7 +177,12 @@ class Installation:
             f"reason {each}\n" for each in ("CONFLICT", "UNKNOWN_TOPIC", "UNKNOWN_GROUP", "FALLBACK_NOT_ACCEPTED")
         )
         process = self.scenario("failures", unreachable, f"failures-{self.name}")
-        process.finish(reasons, "(?i)deleted true", f"(?i)Whence at {unreachable}: UNAVAILABLE.*refused")
+        process.finish(
+            reasons,
+            "(?i)deleted true",
+            "omitted: 10 are not JSON",
+            f"(?i)Whence at {unreachable}: UNAVAILABLE.*refused",
+        )
 
 
 def create_topics(server: Server) -> list[str]:
@@ -188,7 +193,7 @@ def create_topics(server: Server) -> list[str]:
             "payments", partition, range(100), lambda n: json.dumps({"status": "failed" if n == 35 else "ok"})
         )
     server.create("trimmed", 1)
-    server.append("trimmed", 0, range(50))
+    server.append("trimmed", 0, range(50), lambda _: "not JSON")
     server.call("LogService/TrimLog", entries=[{"topic": "trimmed", "partition": 0, "beforeOffset": 40}])
     server.create("large", 1)
     batches = (server.append("large", 0, range(n, n + 50), lambda _: "x" * 14_000) for n in range(0, 4000, 50))

@@ -86,6 +86,9 @@ func (e *CallError) Unwrap() error { return e.cause }
 // ErrServerTooOld reports that the server ignored an option, so its results would not be the requested ones.
 var ErrServerTooOld = errors.New("the server ignored Decode, Headers or Where; upgrade it")
 
+// ErrRecordsOmitted follows the last match if the filter could not be applied to some records, which may have matched.
+var ErrRecordsOmitted = errors.New("records were omitted")
+
 // CommitError reports a failed commit. Reason is that of the first failed partition, such as REGRESSION.
 type CommitError struct {
 	Reason string

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"iter"
 	"slices"
@@ -47,7 +48,8 @@ type Record struct {
 // Records reads the records of a window. It is not safe for concurrent use.
 type Records struct {
 	// The counts explain a short or empty result: the records that were examined, and those that were omitted because
-	// they could not be decoded, are not JSON for a Where filter, or have no event time.
+	// they could not be decoded, are not JSON for a Where filter, or have no event time. Any of those three ends
+	// the iteration with ErrRecordsOmitted.
 	Examined, Undecodable, NotJSON, WithoutEventTime int64
 
 	client *Client
@@ -71,11 +73,17 @@ func (r *Records) All(ctx context.Context) iter.Seq2[Record, error] {
 			request.Ranges = slices.DeleteFunc(slices.Clone(request.Ranges), func(each *pb.ExportRange) bool {
 				return each.StartOffset >= each.EndOffset
 			})
-			if len(request.Ranges) == 0 {
-				return
+			var progressed bool
+			err := io.EOF
+			if len(request.Ranges) > 0 {
+				progressed, err = r.stream(ctx, request, yield)
 			}
-			progressed, err := r.stream(ctx, request, yield)
-			if err == nil {
+			if errors.Is(err, io.EOF) && r.NotJSON+r.Undecodable+r.WithoutEventTime > 0 {
+				yield(Record{}, fmt.Errorf(
+					"%w: %d are not JSON (Avro and Protobuf need Decode), %d could not be decoded, and %d have no event time",
+					ErrRecordsOmitted, r.NotJSON, r.Undecodable, r.WithoutEventTime))
+			}
+			if err == nil || errors.Is(err, io.EOF) {
 				return
 			}
 			if errors.Is(err, ErrServerTooOld) {
@@ -96,7 +104,8 @@ func (r *Records) All(ctx context.Context) iter.Seq2[Record, error] {
 	}
 }
 
-// stream makes one call, and advances the request's ranges past the records that it yields.
+// stream makes one call, and advances the request's ranges past the records that it yields. The error is io.EOF
+// at the end of the ranges, and nil if the caller stopped early.
 func (r *Records) stream(
 	ctx context.Context, request *pb.ExportRecordsRequest, yield func(Record, error) bool,
 ) (progressed bool, err error) {
@@ -108,9 +117,6 @@ func (r *Records) stream(
 	}
 	for ; ; progressed = true {
 		response, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return true, nil
-		}
 		if err != nil {
 			return progressed, err
 		}

@@ -57,6 +57,10 @@ def failures(client: whence.Client, unreachable: str, group: str) -> None:
             print("reason", error.reason)
     print("deleted", client.start_offsets("trimmed", TIME)[whence.TopicPartition("trimmed", 0)].marks.deleted_records)
     try:
+        list(client.records(client.window("trimmed", TIME, TIME + timedelta(hours=1)), where={"/a": "1"}))
+    except whence.RecordsOmitted as error:
+        print(error)
+    try:
         whence.Client(whence.Target(unreachable, connect_timeout=0.2)).using(timeout=600).lag(group)
     except whence.CallFailed as error:
         print(error)

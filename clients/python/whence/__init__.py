@@ -3,7 +3,7 @@
 from whence.client import Client, LookupFailed
 from whence.connection import Target
 from whence.consumer import SeekOnce
-from whence.errors import CallFailed, CommitFailed, ServerTooOld
+from whence.errors import CallFailed, CommitFailed, RecordsOmitted, ServerTooOld
 from whence.records import Record, Records
 from whence.results import (
     Committed,
@@ -30,6 +30,7 @@ __all__ = [
     "PlannedOffset",
     "Record",
     "Records",
+    "RecordsOmitted",
     "ResetPlan",
     "SeekOnce",
     "ServerTooOld",

@@ -71,6 +71,17 @@ class ServerTooOld(Exception):
     """The server ignored an option, so its results would not be the requested ones."""
 
 
+class RecordsOmitted(Exception):
+    """Raised after the last match if the filters could not be applied to `count` records, which may have matched."""
+
+    def __init__(self, not_json: int, undecodable: int, without_event_time: int) -> None:
+        self.count = not_json + undecodable + without_event_time
+        super().__init__(
+            f"records were omitted: {not_json} are not JSON (Avro and Protobuf need decode=True),"
+            f" {undecodable} could not be decoded, and {without_event_time} have no event time"
+        )
+
+
 class CommitFailed(Exception):
     """A commit failed. `reason` is that of the first of the `errors`."""
 

@@ -10,7 +10,7 @@ from typing import Any
 
 import grpc
 
-from whence.errors import CallFailed, Failure, ServerTooOld
+from whence.errors import CallFailed, Failure, RecordsOmitted, ServerTooOld
 from whence.results import Window, _time, _to_ms
 from whence.retry import wait_to_retry
 from whence.v1.export_service_pb2 import ExportRange, ExportRecordsRequest, ExportRecordsResponse
@@ -36,14 +36,19 @@ class Record:
 
     def json(self) -> Any:
         """Parses the decoded value, or a plain JSON value. Fractions become Decimal, so that no digit is lost."""
-        return json.loads(self.decoded_value or self.value or "null", parse_float=Decimal)
+        try:
+            return json.loads(self.decoded_value or self.value or "null", parse_float=Decimal)
+        except ValueError as error:
+            cause = self.decode_error or "Avro and Protobuf need decode=True"
+            raise ValueError(f"offset {self.offset} of {self.topic}-{self.partition} is not JSON: {cause}") from error
 
 
 class Records(Iterator[Record]):
     """Yields each partition's matching records in offset order, exactly once. Not thread-safe.
 
     Its counts explain a short or empty result: the records that were `examined`, and those that were omitted because
-    they were `undecodable`, `not_json` for a `where` filter, or `without_event_time`.
+    they were `undecodable`, `not_json` for a `where` filter, or `without_event_time`. Any of those three raises
+    RecordsOmitted after the last match.
     """
 
     def __init__(
@@ -77,7 +82,7 @@ class Records(Iterator[Record]):
                 for response in stream:
                     attempt = 0
                     yield from self._read(request, response, ranges)
-                return
+                break
             except grpc.RpcError as error:
                 attempt += 1
                 if attempt == 1:
@@ -86,6 +91,8 @@ class Records(Iterator[Record]):
                     raise CallFailed(server, error) from None
             finally:
                 stream.cancel()
+        if self.not_json or self.undecodable or self.without_event_time:
+            raise RecordsOmitted(self.not_json, self.undecodable, self.without_event_time)
 
     def _read(
         self, request: ExportRecordsRequest, response: ExportRecordsResponse, ranges: list[ExportRange]

@@ -109,6 +109,10 @@ func failures(client *whence.Client, args []string) {
 	printReason(client.ApplyReset(ctx, plan, whence.ApplyOptions{}))
 	trimmed := must(client.StartOffsets(ctx, []string{"trimmed"}, at))
 	fmt.Println("deleted", trimmed[whence.TopicPartition{Topic: "trimmed"}].Marks.DeletedRecords)
+	window := must(client.Window(ctx, whence.WindowQuery{Topics: []string{"trimmed"}, Start: at, End: at.Add(time.Hour)}))
+	for _, err := range client.Records(window, whence.Filter{Where: map[string]string{"/a": "1"}}).All(ctx) {
+		fmt.Println(err)
+	}
 	unreachable := must(whence.NewClient(whence.Target{Server: args[0], ConnectTimeout: 200 * time.Millisecond}))
 	_, err := unreachable.Using(whence.Options{Timeout: 10 * time.Minute}).Lag(ctx, group)
 	fmt.Println(err)

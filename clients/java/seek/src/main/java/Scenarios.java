@@ -4,6 +4,7 @@ import io.whence.client.Filter;
 import io.whence.client.Guards;
 import io.whence.client.LookupException;
 import io.whence.client.PartitionId;
+import io.whence.client.RecordsOmittedException;
 import io.whence.client.SeekOnce;
 import io.whence.client.WhenceClient;
 import java.io.IOException;
@@ -108,6 +109,12 @@ public final class Scenarios {
     var trimmed = client.startOffsets(List.of("trimmed"), TIME).partitions();
     System.out.println(
         "deleted " + trimmed.get(new PartitionId("trimmed", 0)).marks().deletedRecords());
+    var window = client.window(List.of("trimmed"), TIME, TIME.plusSeconds(3600));
+    try {
+      client.records(window, Filter.ALL.where("/a", "1")).forEach(System.out::println);
+    } catch (RecordsOmittedException e) {
+      System.out.println(e.getMessage());
+    }
     try (var other = WhenceClient.connect(unreachable)) {
       other.withTimeouts(Duration.ofMillis(200), Duration.ofMinutes(10)).lag(group);
     } catch (CallException e) {

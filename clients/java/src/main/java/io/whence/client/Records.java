@@ -22,7 +22,7 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
   /**
    * Explains a short or empty result: the records that were examined, and those that were omitted
    * because they could not be decoded, are not JSON for {@link Filter#where}, or have no event
-   * time.
+   * time. Any of those three ends the iteration with {@link RecordsOmittedException}.
    */
   public record Counts(long examined, long undecodable, long notJson, long withoutEventTime) {}
 
@@ -35,6 +35,7 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
   private List<ExportRange.Builder> ranges;
 
   private BlockingClientCall<?, ExportRecordsResponse> call;
+  private boolean closed;
 
   Records(Calls calls, ExportRecordsRequest.Builder request, Window window) {
     this.calls = calls;
@@ -56,6 +57,11 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
       public boolean hasNext() {
         while (received.isEmpty() && !ranges.isEmpty()) {
           receive();
+        }
+        if (received.isEmpty()
+            && !closed
+            && counts.notJson() + counts.undecodable() + counts.withoutEventTime() > 0) {
+          throw new RecordsOmittedException(counts);
         }
         return !received.isEmpty();
       }
@@ -145,5 +151,6 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
     }
     ranges = List.of();
     received.clear();
+    closed = true;
   }
 }
