@@ -201,7 +201,9 @@ final class Selection {
     }
     PartitionSet affectedByRetention = plan.partitionsAffectedByRetention(startOffset());
     if (!affectedByRetention.isEmpty() && (fromOffset != null || !window.startsAtEarliest())) {
-      output.warn("retention may have deleted records of this window in " + affectedByRetention);
+      output.warn(
+          "retention or DeleteRecords may have deleted records of this window in "
+              + affectedByRetention);
     }
     plan.warnAboutUntimedRecords(output);
     if (!plan.fullScanPartitions.isEmpty()) {

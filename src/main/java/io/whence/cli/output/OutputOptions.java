@@ -171,7 +171,7 @@ public final class OutputOptions {
    */
   public void warnAboutDeletedRecords(PartitionSet affectedPartitions) {
     if (!isTable() && !json() && !affectedPartitions.isEmpty()) {
-      warn("retention may have deleted matching records in " + affectedPartitions);
+      warn("retention or DeleteRecords may have deleted matching records in " + affectedPartitions);
     }
   }
 

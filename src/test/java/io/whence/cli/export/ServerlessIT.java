@@ -248,7 +248,7 @@ class ServerlessIT {
             "trimmed",
             () -> admin.deleteRecords(trim).all().toCompletionStage().toCompletableFuture().join())
         .assertFailed(2, "incomplete", "OFFSET_OUT_OF_RANGE");
-    assertThat(run(exportAllCommand("trimmed")).err()).contains("retention may have deleted");
+    assertThat(run(exportAllCommand("trimmed")).err()).contains("DeleteRecords may have deleted");
   }
 
   @Test
