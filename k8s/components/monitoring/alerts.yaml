@@ -359,7 +359,7 @@ spec:
             < max by (namespace, job, source, group, topic) (whence_group_lag_seconds)
             unless max by (namespace, job, source, group, topic) (whence_group_lag_catch_up_seconds) == 0
             unless (min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) > 3600
-            and max by (namespace, job, source, group, topic) (min_over_time(whence_group_lag_catch_up_seconds[50m])) == 0)
+            and max by (namespace, job, source, group, topic) (min_over_time(whence_group_lag_catch_up_seconds[70m])) == 0)
           for: 5m
           labels:
             severity: warning
