@@ -228,7 +228,7 @@ final class LagCells {
       notes.add(lag.getAheadBy() + " past the log end");
     }
     if (lag.getFutureTimestamp()) {
-      notes.add("future");
+      notes.add("timestamp in the future");
     }
     return new Cell(String.join(", ", notes), TextStyle.YELLOW);
   }

@@ -123,7 +123,7 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
                 || (lag.getTrend() == LagTrend.LAG_TREND_STALLED && !lag.getMemberId().isEmpty());
         if (isStuck && lag.hasNextUnread()) {
           commands.add(
-              "whence read %s --offset %s --max 1%s"
+              "whence read %s --offset %s --max 1 --format jsonl%s"
                   .formatted(
                       ShellText.quote(lag.getTopic() + ":" + lag.getPartition()),
                       lag.getNextUnread().getOffset(),

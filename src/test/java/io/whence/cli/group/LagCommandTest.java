@@ -60,7 +60,7 @@ class LagCommandTest extends CommandFixture {
     assertThat(out.toString())
         .contains("group billing\n")
         .contains("source embedded, read uncommitted, at 2024-03-09T14:00:00.000+08:00")
-        .containsPattern("orders +0 +40 +51 +11 +10 +2h 3m +1m +behind +future\\n")
+        .containsPattern("orders +0 +40 +51 +11 +10 +2h 3m +1m +behind +timestamp in the future\\n")
         .containsPattern("orders +1 +– +7 +– +– +– +– +no offset\\n")
         .containsPattern("sum +2 +11 +10 +max 2h 3m +max 1m +1 no offset\\n")
         .doesNotContain("-1");

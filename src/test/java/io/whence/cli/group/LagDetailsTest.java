@@ -129,7 +129,8 @@ class LagDetailsTest extends CommandFixture {
     assertThat(run("lag", "billing", "--source", "my prod")).isZero();
     assertThat(out.toString())
         .containsPattern("orders +3 .* stuck ")
-        .containsPattern("whence read orders:3 --offset 41 --max 1 .*--source 'my prod'")
+        .containsPattern(
+            "whence read orders:3 --offset 41 --max 1 --format jsonl .*--source 'my prod'")
         .contains(" --server ");
   }
 
