@@ -267,7 +267,8 @@ type ExportRange struct {
 	EndOffset int64 `protobuf:"varint,5,opt,name=end_offset,json=endOffset,proto3" json:"end_offset,omitempty"`
 	// When resuming, the last_leader_epoch of the chunk that ended at start_offset. If Kafka has since
 	// replaced the records before start_offset, for example in an unclean leader election, the call
-	// fails with OFFSET_OUT_OF_RANGE. Only Kafka sources use it.
+	// fails with OFFSET_OUT_OF_RANGE. Only Kafka sources use it, and only with brokers that support
+	// Fetch version 12.
 	LastLeaderEpoch *int32 `protobuf:"varint,6,opt,name=last_leader_epoch,json=lastLeaderEpoch,proto3,oneof" json:"last_leader_epoch,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache

@@ -366,14 +366,14 @@ const (
 	LagTrend_LAG_TREND_UNSPECIFIED LagTrend = 0
 	// The offset lag is shrinking, and the time lag is not constant.
 	LagTrend_LAG_TREND_CATCHING_UP LagTrend = 1
-	// The group keeps up: its last commit passed the end offset of the previous sample, or was less
+	// The group keeps up: its last commit passed the end offset of 30 seconds earlier, or was less
 	// than two minutes behind. Or it holds its distance, moving through time within 5% of the clock.
 	LagTrend_LAG_TREND_STEADY LagTrend = 2
 	// The group is committing, but its time lag has passed two minutes and both lags have grown.
 	LagTrend_LAG_TREND_FALLING_BEHIND LagTrend = 3
 	// Records are unread, and the committed offset has not moved for a minute and for two commit
 	// intervals, or for 18 minutes while the interval is unknown. Time without a consumer counts only
-	// once the time lag is 90 minutes, because batch jobs pause.
+	// after 90 minutes, because batch jobs pause.
 	LagTrend_LAG_TREND_STALLED LagTrend = 4
 )
 
@@ -420,6 +420,105 @@ func (x LagTrend) Number() protoreflect.EnumNumber {
 // Deprecated: Use LagTrend.Descriptor instead.
 func (LagTrend) EnumDescriptor() ([]byte, []int) {
 	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{5}
+}
+
+// One status for people, which combines the lag status, trend, retention margin and membership.
+// Values are ordered by severity.
+type LagHealth int32
+
+const (
+	// The request did not set include_members, the group is a share group, or there is no lag to judge
+	// for the reason in LagStatus.
+	LagHealth_LAG_HEALTH_UNSPECIFIED LagHealth = 0
+	// The group keeps up, or its trend is unknown and it is less than two minutes behind.
+	LagHealth_LAG_HEALTH_HEALTHY LagHealth = 1
+	// The trend is not known yet.
+	LagHealth_LAG_HEALTH_MEASURING LagHealth = 2
+	// The lag is shrinking.
+	LagHealth_LAG_HEALTH_CATCHING_UP LagHealth = 3
+	// The group stays more than two minutes behind.
+	LagHealth_LAG_HEALTH_BEHIND LagHealth = 4
+	// A partition with records is assigned to a member that has never committed it.
+	LagHealth_LAG_HEALTH_NO_COMMIT LagHealth = 5
+	// An offset is beyond the end offset.
+	LagHealth_LAG_HEALTH_AHEAD_OF_END LagHealth = 6
+	// Records are unread, and there is no consumer.
+	LagHealth_LAG_HEALTH_STOPPED LagHealth = 7
+	// The lag is growing.
+	LagHealth_LAG_HEALTH_FALLING_BEHIND LagHealth = 8
+	// A topic was recreated after the commit.
+	LagHealth_LAG_HEALTH_STALE_TOPIC LagHealth = 9
+	// A partition's lag could not be determined.
+	LagHealth_LAG_HEALTH_FAILED LagHealth = 10
+	// A partition is stalled, and is not known to lack a consumer.
+	LagHealth_LAG_HEALTH_STUCK LagHealth = 11
+	// The group does not keep up, and its retention margin is below six hours and below its time lag.
+	LagHealth_LAG_HEALTH_DATA_AT_RISK LagHealth = 12
+	// Records were deleted before the group read them.
+	LagHealth_LAG_HEALTH_LOST_RECORDS LagHealth = 13
+)
+
+// Enum value maps for LagHealth.
+var (
+	LagHealth_name = map[int32]string{
+		0:  "LAG_HEALTH_UNSPECIFIED",
+		1:  "LAG_HEALTH_HEALTHY",
+		2:  "LAG_HEALTH_MEASURING",
+		3:  "LAG_HEALTH_CATCHING_UP",
+		4:  "LAG_HEALTH_BEHIND",
+		5:  "LAG_HEALTH_NO_COMMIT",
+		6:  "LAG_HEALTH_AHEAD_OF_END",
+		7:  "LAG_HEALTH_STOPPED",
+		8:  "LAG_HEALTH_FALLING_BEHIND",
+		9:  "LAG_HEALTH_STALE_TOPIC",
+		10: "LAG_HEALTH_FAILED",
+		11: "LAG_HEALTH_STUCK",
+		12: "LAG_HEALTH_DATA_AT_RISK",
+		13: "LAG_HEALTH_LOST_RECORDS",
+	}
+	LagHealth_value = map[string]int32{
+		"LAG_HEALTH_UNSPECIFIED":    0,
+		"LAG_HEALTH_HEALTHY":        1,
+		"LAG_HEALTH_MEASURING":      2,
+		"LAG_HEALTH_CATCHING_UP":    3,
+		"LAG_HEALTH_BEHIND":         4,
+		"LAG_HEALTH_NO_COMMIT":      5,
+		"LAG_HEALTH_AHEAD_OF_END":   6,
+		"LAG_HEALTH_STOPPED":        7,
+		"LAG_HEALTH_FALLING_BEHIND": 8,
+		"LAG_HEALTH_STALE_TOPIC":    9,
+		"LAG_HEALTH_FAILED":         10,
+		"LAG_HEALTH_STUCK":          11,
+		"LAG_HEALTH_DATA_AT_RISK":   12,
+		"LAG_HEALTH_LOST_RECORDS":   13,
+	}
+)
+
+func (x LagHealth) Enum() *LagHealth {
+	p := new(LagHealth)
+	*p = x
+	return p
+}
+
+func (x LagHealth) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (LagHealth) Descriptor() protoreflect.EnumDescriptor {
+	return file_whence_v1_group_offsets_service_proto_enumTypes[6].Descriptor()
+}
+
+func (LagHealth) Type() protoreflect.EnumType {
+	return &file_whence_v1_group_offsets_service_proto_enumTypes[6]
+}
+
+func (x LagHealth) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use LagHealth.Descriptor instead.
+func (LagHealth) EnumDescriptor() ([]byte, []int) {
+	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{6}
 }
 
 // The lag status of one partition.
@@ -487,11 +586,11 @@ func (x LagStatus) String() string {
 }
 
 func (LagStatus) Descriptor() protoreflect.EnumDescriptor {
-	return file_whence_v1_group_offsets_service_proto_enumTypes[6].Descriptor()
+	return file_whence_v1_group_offsets_service_proto_enumTypes[7].Descriptor()
 }
 
 func (LagStatus) Type() protoreflect.EnumType {
-	return &file_whence_v1_group_offsets_service_proto_enumTypes[6]
+	return &file_whence_v1_group_offsets_service_proto_enumTypes[7]
 }
 
 func (x LagStatus) Number() protoreflect.EnumNumber {
@@ -500,7 +599,7 @@ func (x LagStatus) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LagStatus.Descriptor instead.
 func (LagStatus) EnumDescriptor() ([]byte, []int) {
-	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{6}
+	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{7}
 }
 
 // The planned action for a partition.
@@ -553,11 +652,11 @@ func (x PlanOutcome) String() string {
 }
 
 func (PlanOutcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_whence_v1_group_offsets_service_proto_enumTypes[7].Descriptor()
+	return file_whence_v1_group_offsets_service_proto_enumTypes[8].Descriptor()
 }
 
 func (PlanOutcome) Type() protoreflect.EnumType {
-	return &file_whence_v1_group_offsets_service_proto_enumTypes[7]
+	return &file_whence_v1_group_offsets_service_proto_enumTypes[8]
 }
 
 func (x PlanOutcome) Number() protoreflect.EnumNumber {
@@ -566,7 +665,7 @@ func (x PlanOutcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PlanOutcome.Descriptor instead.
 func (PlanOutcome) EnumDescriptor() ([]byte, []int) {
-	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{7}
+	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{8}
 }
 
 // How to handle the fallback offsets of a plan.
@@ -606,11 +705,11 @@ func (x FallbackChoice) String() string {
 }
 
 func (FallbackChoice) Descriptor() protoreflect.EnumDescriptor {
-	return file_whence_v1_group_offsets_service_proto_enumTypes[8].Descriptor()
+	return file_whence_v1_group_offsets_service_proto_enumTypes[9].Descriptor()
 }
 
 func (FallbackChoice) Type() protoreflect.EnumType {
-	return &file_whence_v1_group_offsets_service_proto_enumTypes[8]
+	return &file_whence_v1_group_offsets_service_proto_enumTypes[9]
 }
 
 func (x FallbackChoice) Number() protoreflect.EnumNumber {
@@ -619,7 +718,7 @@ func (x FallbackChoice) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use FallbackChoice.Descriptor instead.
 func (FallbackChoice) EnumDescriptor() ([]byte, []int) {
-	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{8}
+	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{9}
 }
 
 // Partitions of one topic.
@@ -2773,8 +2872,10 @@ type LagSum struct {
 	// The number of partitions with a records_error. They count in offset_lag and in
 	// partitions_uncounted.
 	PartitionsUnreadable int32 `protobuf:"varint,17,opt,name=partitions_unreadable,json=partitionsUnreadable,proto3" json:"partitions_unreadable,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// The group's status. Set only with include_members.
+	Health        LagHealth `protobuf:"varint,18,opt,name=health,proto3,enum=whence.v1.LagHealth" json:"health,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LagSum) Reset() {
@@ -2926,6 +3027,13 @@ func (x *LagSum) GetPartitionsUnreadable() int32 {
 	return 0
 }
 
+func (x *LagSum) GetHealth() LagHealth {
+	if x != nil {
+		return x.Health
+	}
+	return LagHealth_LAG_HEALTH_UNSPECIFIED
+}
+
 // The lag of a group in one partition. No value is negative.
 type PartitionLag struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2990,7 +3098,9 @@ type PartitionLag struct {
 	RetentionMarginMs *int64 `protobuf:"varint,23,opt,name=retention_margin_ms,json=retentionMarginMs,proto3,oneof" json:"retention_margin_ms,omitempty"`
 	// Set if the records could not be read because Whence lacks the Read ACL on the topic. The bounds
 	// and offset_lag are valid, while record_lag, staleness_ms and span_ms are unset.
-	RecordsError  *PartitionError `protobuf:"bytes,24,opt,name=records_error,json=recordsError,proto3" json:"records_error,omitempty"`
+	RecordsError *PartitionError `protobuf:"bytes,24,opt,name=records_error,json=recordsError,proto3" json:"records_error,omitempty"`
+	// The partition's status for people. Set only with include_members.
+	Health        LagHealth `protobuf:"varint,25,opt,name=health,proto3,enum=whence.v1.LagHealth" json:"health,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3191,6 +3301,13 @@ func (x *PartitionLag) GetRecordsError() *PartitionError {
 		return x.RecordsError
 	}
 	return nil
+}
+
+func (x *PartitionLag) GetHealth() LagHealth {
+	if x != nil {
+		return x.Health
+	}
+	return LagHealth_LAG_HEALTH_UNSPECIFIED
 }
 
 // The target of an offset reset.
@@ -4595,7 +4712,7 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\n" +
 	"offset_lag\x18\x02 \x01(\x03R\toffsetLag\x12-\n" +
 	"\x10max_staleness_ms\x18\x03 \x01(\x03H\x00R\x0emaxStalenessMs\x88\x01\x01B\x13\n" +
-	"\x11_max_staleness_ms\"\xf5\x06\n" +
+	"\x11_max_staleness_ms\"\xa3\a\n" +
 	"\x06LagSum\x12'\n" +
 	"\x0fpartition_count\x18\x01 \x01(\x05R\x0epartitionCount\x12\x1d\n" +
 	"\n" +
@@ -4616,11 +4733,12 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\x05trend\x18\x0e \x01(\x0e2\x13.whence.v1.LagTrendR\x05trend\x12#\n" +
 	"\vcatch_up_ms\x18\x0f \x01(\x03H\x02R\tcatchUpMs\x88\x01\x01\x123\n" +
 	"\x13retention_margin_ms\x18\x10 \x01(\x03H\x03R\x11retentionMarginMs\x88\x01\x01\x123\n" +
-	"\x15partitions_unreadable\x18\x11 \x01(\x05R\x14partitionsUnreadableB\x13\n" +
+	"\x15partitions_unreadable\x18\x11 \x01(\x05R\x14partitionsUnreadable\x12,\n" +
+	"\x06health\x18\x12 \x01(\x0e2\x14.whence.v1.LagHealthR\x06healthB\x13\n" +
 	"\x11_max_staleness_msB\x0e\n" +
 	"\f_max_span_msB\x0e\n" +
 	"\f_catch_up_msB\x16\n" +
-	"\x14_retention_margin_ms\"\xbc\t\n" +
+	"\x14_retention_margin_ms\"\xea\t\n" +
 	"\fPartitionLag\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1c\n" +
 	"\tpartition\x18\x02 \x01(\x05R\tpartition\x12,\n" +
@@ -4650,7 +4768,8 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\vcatch_up_ms\x18\x16 \x01(\x03H\n" +
 	"R\tcatchUpMs\x88\x01\x01\x123\n" +
 	"\x13retention_margin_ms\x18\x17 \x01(\x03H\vR\x11retentionMarginMs\x88\x01\x01\x12>\n" +
-	"\rrecords_error\x18\x18 \x01(\v2\x19.whence.v1.PartitionErrorR\frecordsErrorB\x13\n" +
+	"\rrecords_error\x18\x18 \x01(\v2\x19.whence.v1.PartitionErrorR\frecordsError\x12,\n" +
+	"\x06health\x18\x19 \x01(\x0e2\x14.whence.v1.LagHealthR\x06healthB\x13\n" +
 	"\x11_committed_offsetB\r\n" +
 	"\v_offset_lagB\r\n" +
 	"\v_record_lagB\x0f\n" +
@@ -4807,7 +4926,23 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\x15LAG_TREND_CATCHING_UP\x10\x01\x12\x14\n" +
 	"\x10LAG_TREND_STEADY\x10\x02\x12\x1c\n" +
 	"\x18LAG_TREND_FALLING_BEHIND\x10\x03\x12\x15\n" +
-	"\x11LAG_TREND_STALLED\x10\x04*\x9e\x02\n" +
+	"\x11LAG_TREND_STALLED\x10\x04*\xfd\x02\n" +
+	"\tLagHealth\x12\x1a\n" +
+	"\x16LAG_HEALTH_UNSPECIFIED\x10\x00\x12\x16\n" +
+	"\x12LAG_HEALTH_HEALTHY\x10\x01\x12\x18\n" +
+	"\x14LAG_HEALTH_MEASURING\x10\x02\x12\x1a\n" +
+	"\x16LAG_HEALTH_CATCHING_UP\x10\x03\x12\x15\n" +
+	"\x11LAG_HEALTH_BEHIND\x10\x04\x12\x18\n" +
+	"\x14LAG_HEALTH_NO_COMMIT\x10\x05\x12\x1b\n" +
+	"\x17LAG_HEALTH_AHEAD_OF_END\x10\x06\x12\x16\n" +
+	"\x12LAG_HEALTH_STOPPED\x10\a\x12\x1d\n" +
+	"\x19LAG_HEALTH_FALLING_BEHIND\x10\b\x12\x1a\n" +
+	"\x16LAG_HEALTH_STALE_TOPIC\x10\t\x12\x15\n" +
+	"\x11LAG_HEALTH_FAILED\x10\n" +
+	"\x12\x14\n" +
+	"\x10LAG_HEALTH_STUCK\x10\v\x12\x1b\n" +
+	"\x17LAG_HEALTH_DATA_AT_RISK\x10\f\x12\x1b\n" +
+	"\x17LAG_HEALTH_LOST_RECORDS\x10\r*\x9e\x02\n" +
 	"\tLagStatus\x12\x1a\n" +
 	"\x16LAG_STATUS_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14LAG_STATUS_CAUGHT_UP\x10\x01\x12\x15\n" +
@@ -4855,7 +4990,7 @@ func file_whence_v1_group_offsets_service_proto_rawDescGZIP() []byte {
 	return file_whence_v1_group_offsets_service_proto_rawDescData
 }
 
-var file_whence_v1_group_offsets_service_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
+var file_whence_v1_group_offsets_service_proto_enumTypes = make([]protoimpl.EnumInfo, 10)
 var file_whence_v1_group_offsets_service_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
 var file_whence_v1_group_offsets_service_proto_goTypes = []any{
 	(CommitOutcome)(0),           // 0: whence.v1.CommitOutcome
@@ -4864,148 +4999,151 @@ var file_whence_v1_group_offsets_service_proto_goTypes = []any{
 	(GroupKind)(0),               // 3: whence.v1.GroupKind
 	(GroupState)(0),              // 4: whence.v1.GroupState
 	(LagTrend)(0),                // 5: whence.v1.LagTrend
-	(LagStatus)(0),               // 6: whence.v1.LagStatus
-	(PlanOutcome)(0),             // 7: whence.v1.PlanOutcome
-	(FallbackChoice)(0),          // 8: whence.v1.FallbackChoice
-	(*TopicPartitions)(nil),      // 9: whence.v1.TopicPartitions
-	(*CommitOffsetRequest)(nil),  // 10: whence.v1.CommitOffsetRequest
-	(*CommitEntry)(nil),          // 11: whence.v1.CommitEntry
-	(*CommitOffsetResponse)(nil), // 12: whence.v1.CommitOffsetResponse
-	(*CommitResult)(nil),         // 13: whence.v1.CommitResult
-	(*GroupQuery)(nil),           // 14: whence.v1.GroupQuery
-	(*FetchOffsetRequest)(nil),   // 15: whence.v1.FetchOffsetRequest
-	(*FetchOffsetResponse)(nil),  // 16: whence.v1.FetchOffsetResponse
-	(*GroupOffsetsResult)(nil),   // 17: whence.v1.GroupOffsetsResult
-	(*OffsetResult)(nil),         // 18: whence.v1.OffsetResult
-	(*CommittedOffset)(nil),      // 19: whence.v1.CommittedOffset
-	(*OffsetChange)(nil),         // 20: whence.v1.OffsetChange
-	(*ListGroupsRequest)(nil),    // 21: whence.v1.ListGroupsRequest
-	(*ListGroupsResponse)(nil),   // 22: whence.v1.ListGroupsResponse
-	(*GroupMember)(nil),          // 23: whence.v1.GroupMember
-	(*GroupSummary)(nil),         // 24: whence.v1.GroupSummary
-	(*DeleteOffsetRequest)(nil),  // 25: whence.v1.DeleteOffsetRequest
-	(*DeleteOffsetResponse)(nil), // 26: whence.v1.DeleteOffsetResponse
-	(*DeleteOffsetResult)(nil),   // 27: whence.v1.DeleteOffsetResult
-	(*DeleteGroupRequest)(nil),   // 28: whence.v1.DeleteGroupRequest
-	(*DeleteGroupResponse)(nil),  // 29: whence.v1.DeleteGroupResponse
-	(*GetGroupLagRequest)(nil),   // 30: whence.v1.GetGroupLagRequest
-	(*GetGroupLagResponse)(nil),  // 31: whence.v1.GetGroupLagResponse
-	(*GroupLag)(nil),             // 32: whence.v1.GroupLag
-	(*TopicLagHistory)(nil),      // 33: whence.v1.TopicLagHistory
-	(*LagSample)(nil),            // 34: whence.v1.LagSample
-	(*LagSum)(nil),               // 35: whence.v1.LagSum
-	(*PartitionLag)(nil),         // 36: whence.v1.PartitionLag
-	(*ResetTarget)(nil),          // 37: whence.v1.ResetTarget
-	(*ResetToEarliest)(nil),      // 38: whence.v1.ResetToEarliest
-	(*ResetToLatest)(nil),        // 39: whence.v1.ResetToLatest
-	(*ResetToMaxTimestamp)(nil),  // 40: whence.v1.ResetToMaxTimestamp
-	(*ResetToCurrent)(nil),       // 41: whence.v1.ResetToCurrent
-	(*ResetToSourceGroup)(nil),   // 42: whence.v1.ResetToSourceGroup
-	(*ResetToOffsets)(nil),       // 43: whence.v1.ResetToOffsets
-	(*PartitionOffset)(nil),      // 44: whence.v1.PartitionOffset
-	(*PlanResetRequest)(nil),     // 45: whence.v1.PlanResetRequest
-	(*PlanResetResponse)(nil),    // 46: whence.v1.PlanResetResponse
-	(*PlannedReset)(nil),         // 47: whence.v1.PlannedReset
-	(*ApplyResetRequest)(nil),    // 48: whence.v1.ApplyResetRequest
-	(*ApplyResetResponse)(nil),   // 49: whence.v1.ApplyResetResponse
-	(*AppliedReset)(nil),         // 50: whence.v1.AppliedReset
-	nil,                          // 51: whence.v1.GetGroupLagResponse.EventTimesEntry
-	nil,                          // 52: whence.v1.ResetToSourceGroup.TopicNamesEntry
-	nil,                          // 53: whence.v1.PlanResetResponse.EventTimesEntry
-	(*PartitionError)(nil),       // 54: whence.v1.PartitionError
-	(IsolationLevel)(0),          // 55: whence.v1.IsolationLevel
-	(*ScanOptions)(nil),          // 56: whence.v1.ScanOptions
-	(*LogBounds)(nil),            // 57: whence.v1.LogBounds
-	(*RecordInfo)(nil),           // 58: whence.v1.RecordInfo
-	(*TimePoint)(nil),            // 59: whence.v1.TimePoint
+	(LagHealth)(0),               // 6: whence.v1.LagHealth
+	(LagStatus)(0),               // 7: whence.v1.LagStatus
+	(PlanOutcome)(0),             // 8: whence.v1.PlanOutcome
+	(FallbackChoice)(0),          // 9: whence.v1.FallbackChoice
+	(*TopicPartitions)(nil),      // 10: whence.v1.TopicPartitions
+	(*CommitOffsetRequest)(nil),  // 11: whence.v1.CommitOffsetRequest
+	(*CommitEntry)(nil),          // 12: whence.v1.CommitEntry
+	(*CommitOffsetResponse)(nil), // 13: whence.v1.CommitOffsetResponse
+	(*CommitResult)(nil),         // 14: whence.v1.CommitResult
+	(*GroupQuery)(nil),           // 15: whence.v1.GroupQuery
+	(*FetchOffsetRequest)(nil),   // 16: whence.v1.FetchOffsetRequest
+	(*FetchOffsetResponse)(nil),  // 17: whence.v1.FetchOffsetResponse
+	(*GroupOffsetsResult)(nil),   // 18: whence.v1.GroupOffsetsResult
+	(*OffsetResult)(nil),         // 19: whence.v1.OffsetResult
+	(*CommittedOffset)(nil),      // 20: whence.v1.CommittedOffset
+	(*OffsetChange)(nil),         // 21: whence.v1.OffsetChange
+	(*ListGroupsRequest)(nil),    // 22: whence.v1.ListGroupsRequest
+	(*ListGroupsResponse)(nil),   // 23: whence.v1.ListGroupsResponse
+	(*GroupMember)(nil),          // 24: whence.v1.GroupMember
+	(*GroupSummary)(nil),         // 25: whence.v1.GroupSummary
+	(*DeleteOffsetRequest)(nil),  // 26: whence.v1.DeleteOffsetRequest
+	(*DeleteOffsetResponse)(nil), // 27: whence.v1.DeleteOffsetResponse
+	(*DeleteOffsetResult)(nil),   // 28: whence.v1.DeleteOffsetResult
+	(*DeleteGroupRequest)(nil),   // 29: whence.v1.DeleteGroupRequest
+	(*DeleteGroupResponse)(nil),  // 30: whence.v1.DeleteGroupResponse
+	(*GetGroupLagRequest)(nil),   // 31: whence.v1.GetGroupLagRequest
+	(*GetGroupLagResponse)(nil),  // 32: whence.v1.GetGroupLagResponse
+	(*GroupLag)(nil),             // 33: whence.v1.GroupLag
+	(*TopicLagHistory)(nil),      // 34: whence.v1.TopicLagHistory
+	(*LagSample)(nil),            // 35: whence.v1.LagSample
+	(*LagSum)(nil),               // 36: whence.v1.LagSum
+	(*PartitionLag)(nil),         // 37: whence.v1.PartitionLag
+	(*ResetTarget)(nil),          // 38: whence.v1.ResetTarget
+	(*ResetToEarliest)(nil),      // 39: whence.v1.ResetToEarliest
+	(*ResetToLatest)(nil),        // 40: whence.v1.ResetToLatest
+	(*ResetToMaxTimestamp)(nil),  // 41: whence.v1.ResetToMaxTimestamp
+	(*ResetToCurrent)(nil),       // 42: whence.v1.ResetToCurrent
+	(*ResetToSourceGroup)(nil),   // 43: whence.v1.ResetToSourceGroup
+	(*ResetToOffsets)(nil),       // 44: whence.v1.ResetToOffsets
+	(*PartitionOffset)(nil),      // 45: whence.v1.PartitionOffset
+	(*PlanResetRequest)(nil),     // 46: whence.v1.PlanResetRequest
+	(*PlanResetResponse)(nil),    // 47: whence.v1.PlanResetResponse
+	(*PlannedReset)(nil),         // 48: whence.v1.PlannedReset
+	(*ApplyResetRequest)(nil),    // 49: whence.v1.ApplyResetRequest
+	(*ApplyResetResponse)(nil),   // 50: whence.v1.ApplyResetResponse
+	(*AppliedReset)(nil),         // 51: whence.v1.AppliedReset
+	nil,                          // 52: whence.v1.GetGroupLagResponse.EventTimesEntry
+	nil,                          // 53: whence.v1.ResetToSourceGroup.TopicNamesEntry
+	nil,                          // 54: whence.v1.PlanResetResponse.EventTimesEntry
+	(*PartitionError)(nil),       // 55: whence.v1.PartitionError
+	(IsolationLevel)(0),          // 56: whence.v1.IsolationLevel
+	(*ScanOptions)(nil),          // 57: whence.v1.ScanOptions
+	(*LogBounds)(nil),            // 58: whence.v1.LogBounds
+	(*RecordInfo)(nil),           // 59: whence.v1.RecordInfo
+	(*TimePoint)(nil),            // 60: whence.v1.TimePoint
 }
 var file_whence_v1_group_offsets_service_proto_depIdxs = []int32{
-	11, // 0: whence.v1.CommitOffsetRequest.entries:type_name -> whence.v1.CommitEntry
-	13, // 1: whence.v1.CommitOffsetResponse.results:type_name -> whence.v1.CommitResult
+	12, // 0: whence.v1.CommitOffsetRequest.entries:type_name -> whence.v1.CommitEntry
+	14, // 1: whence.v1.CommitOffsetResponse.results:type_name -> whence.v1.CommitResult
 	0,  // 2: whence.v1.CommitResult.outcome:type_name -> whence.v1.CommitOutcome
-	54, // 3: whence.v1.CommitResult.error:type_name -> whence.v1.PartitionError
-	9,  // 4: whence.v1.GroupQuery.topics:type_name -> whence.v1.TopicPartitions
-	14, // 5: whence.v1.FetchOffsetRequest.queries:type_name -> whence.v1.GroupQuery
-	17, // 6: whence.v1.FetchOffsetResponse.results:type_name -> whence.v1.GroupOffsetsResult
-	18, // 7: whence.v1.GroupOffsetsResult.offsets:type_name -> whence.v1.OffsetResult
-	54, // 8: whence.v1.GroupOffsetsResult.error:type_name -> whence.v1.PartitionError
+	55, // 3: whence.v1.CommitResult.error:type_name -> whence.v1.PartitionError
+	10, // 4: whence.v1.GroupQuery.topics:type_name -> whence.v1.TopicPartitions
+	15, // 5: whence.v1.FetchOffsetRequest.queries:type_name -> whence.v1.GroupQuery
+	18, // 6: whence.v1.FetchOffsetResponse.results:type_name -> whence.v1.GroupOffsetsResult
+	19, // 7: whence.v1.GroupOffsetsResult.offsets:type_name -> whence.v1.OffsetResult
+	55, // 8: whence.v1.GroupOffsetsResult.error:type_name -> whence.v1.PartitionError
 	1,  // 9: whence.v1.OffsetResult.status:type_name -> whence.v1.OffsetStatus
-	19, // 10: whence.v1.OffsetResult.committed:type_name -> whence.v1.CommittedOffset
-	20, // 11: whence.v1.OffsetResult.history:type_name -> whence.v1.OffsetChange
-	54, // 12: whence.v1.OffsetResult.error:type_name -> whence.v1.PartitionError
+	20, // 10: whence.v1.OffsetResult.committed:type_name -> whence.v1.CommittedOffset
+	21, // 11: whence.v1.OffsetResult.history:type_name -> whence.v1.OffsetChange
+	55, // 12: whence.v1.OffsetResult.error:type_name -> whence.v1.PartitionError
 	2,  // 13: whence.v1.OffsetChange.cause:type_name -> whence.v1.ChangeCause
-	24, // 14: whence.v1.ListGroupsResponse.groups:type_name -> whence.v1.GroupSummary
-	9,  // 15: whence.v1.GroupMember.assignment:type_name -> whence.v1.TopicPartitions
+	25, // 14: whence.v1.ListGroupsResponse.groups:type_name -> whence.v1.GroupSummary
+	10, // 15: whence.v1.GroupMember.assignment:type_name -> whence.v1.TopicPartitions
 	3,  // 16: whence.v1.GroupSummary.kind:type_name -> whence.v1.GroupKind
 	4,  // 17: whence.v1.GroupSummary.state:type_name -> whence.v1.GroupState
-	23, // 18: whence.v1.GroupSummary.members:type_name -> whence.v1.GroupMember
-	54, // 19: whence.v1.GroupSummary.members_error:type_name -> whence.v1.PartitionError
-	9,  // 20: whence.v1.DeleteOffsetRequest.topics:type_name -> whence.v1.TopicPartitions
-	27, // 21: whence.v1.DeleteOffsetResponse.results:type_name -> whence.v1.DeleteOffsetResult
-	14, // 22: whence.v1.GetGroupLagRequest.queries:type_name -> whence.v1.GroupQuery
-	55, // 23: whence.v1.GetGroupLagRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	56, // 24: whence.v1.GetGroupLagRequest.scan:type_name -> whence.v1.ScanOptions
-	32, // 25: whence.v1.GetGroupLagResponse.results:type_name -> whence.v1.GroupLag
-	51, // 26: whence.v1.GetGroupLagResponse.event_times:type_name -> whence.v1.GetGroupLagResponse.EventTimesEntry
-	35, // 27: whence.v1.GroupLag.sum:type_name -> whence.v1.LagSum
-	36, // 28: whence.v1.GroupLag.partitions:type_name -> whence.v1.PartitionLag
-	54, // 29: whence.v1.GroupLag.error:type_name -> whence.v1.PartitionError
+	24, // 18: whence.v1.GroupSummary.members:type_name -> whence.v1.GroupMember
+	55, // 19: whence.v1.GroupSummary.members_error:type_name -> whence.v1.PartitionError
+	10, // 20: whence.v1.DeleteOffsetRequest.topics:type_name -> whence.v1.TopicPartitions
+	28, // 21: whence.v1.DeleteOffsetResponse.results:type_name -> whence.v1.DeleteOffsetResult
+	15, // 22: whence.v1.GetGroupLagRequest.queries:type_name -> whence.v1.GroupQuery
+	56, // 23: whence.v1.GetGroupLagRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	57, // 24: whence.v1.GetGroupLagRequest.scan:type_name -> whence.v1.ScanOptions
+	33, // 25: whence.v1.GetGroupLagResponse.results:type_name -> whence.v1.GroupLag
+	52, // 26: whence.v1.GetGroupLagResponse.event_times:type_name -> whence.v1.GetGroupLagResponse.EventTimesEntry
+	36, // 27: whence.v1.GroupLag.sum:type_name -> whence.v1.LagSum
+	37, // 28: whence.v1.GroupLag.partitions:type_name -> whence.v1.PartitionLag
+	55, // 29: whence.v1.GroupLag.error:type_name -> whence.v1.PartitionError
 	3,  // 30: whence.v1.GroupLag.kind:type_name -> whence.v1.GroupKind
 	4,  // 31: whence.v1.GroupLag.state:type_name -> whence.v1.GroupState
-	54, // 32: whence.v1.GroupLag.members_error:type_name -> whence.v1.PartitionError
-	33, // 33: whence.v1.GroupLag.history:type_name -> whence.v1.TopicLagHistory
-	34, // 34: whence.v1.TopicLagHistory.samples:type_name -> whence.v1.LagSample
+	55, // 32: whence.v1.GroupLag.members_error:type_name -> whence.v1.PartitionError
+	34, // 33: whence.v1.GroupLag.history:type_name -> whence.v1.TopicLagHistory
+	35, // 34: whence.v1.TopicLagHistory.samples:type_name -> whence.v1.LagSample
 	5,  // 35: whence.v1.LagSum.trend:type_name -> whence.v1.LagTrend
-	6,  // 36: whence.v1.PartitionLag.status:type_name -> whence.v1.LagStatus
-	57, // 37: whence.v1.PartitionLag.bounds:type_name -> whence.v1.LogBounds
-	58, // 38: whence.v1.PartitionLag.next_unread:type_name -> whence.v1.RecordInfo
-	54, // 39: whence.v1.PartitionLag.error:type_name -> whence.v1.PartitionError
-	5,  // 40: whence.v1.PartitionLag.trend:type_name -> whence.v1.LagTrend
-	54, // 41: whence.v1.PartitionLag.records_error:type_name -> whence.v1.PartitionError
-	59, // 42: whence.v1.ResetTarget.at_or_after:type_name -> whence.v1.TimePoint
-	38, // 43: whence.v1.ResetTarget.earliest:type_name -> whence.v1.ResetToEarliest
-	39, // 44: whence.v1.ResetTarget.latest:type_name -> whence.v1.ResetToLatest
-	40, // 45: whence.v1.ResetTarget.max_timestamp:type_name -> whence.v1.ResetToMaxTimestamp
-	41, // 46: whence.v1.ResetTarget.current:type_name -> whence.v1.ResetToCurrent
-	43, // 47: whence.v1.ResetTarget.offsets:type_name -> whence.v1.ResetToOffsets
-	42, // 48: whence.v1.ResetTarget.source_group:type_name -> whence.v1.ResetToSourceGroup
-	52, // 49: whence.v1.ResetToSourceGroup.topic_names:type_name -> whence.v1.ResetToSourceGroup.TopicNamesEntry
-	44, // 50: whence.v1.ResetToOffsets.offsets:type_name -> whence.v1.PartitionOffset
-	9,  // 51: whence.v1.PlanResetRequest.topics:type_name -> whence.v1.TopicPartitions
-	37, // 52: whence.v1.PlanResetRequest.target:type_name -> whence.v1.ResetTarget
-	55, // 53: whence.v1.PlanResetRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	56, // 54: whence.v1.PlanResetRequest.scan:type_name -> whence.v1.ScanOptions
-	47, // 55: whence.v1.PlanResetResponse.partitions:type_name -> whence.v1.PlannedReset
-	23, // 56: whence.v1.PlanResetResponse.members:type_name -> whence.v1.GroupMember
-	53, // 57: whence.v1.PlanResetResponse.event_times:type_name -> whence.v1.PlanResetResponse.EventTimesEntry
-	7,  // 58: whence.v1.PlannedReset.outcome:type_name -> whence.v1.PlanOutcome
-	58, // 59: whence.v1.PlannedReset.record:type_name -> whence.v1.RecordInfo
-	57, // 60: whence.v1.PlannedReset.bounds:type_name -> whence.v1.LogBounds
-	54, // 61: whence.v1.PlannedReset.error:type_name -> whence.v1.PartitionError
-	8,  // 62: whence.v1.ApplyResetRequest.fallbacks:type_name -> whence.v1.FallbackChoice
-	9,  // 63: whence.v1.ApplyResetRequest.accepted_fallbacks:type_name -> whence.v1.TopicPartitions
-	50, // 64: whence.v1.ApplyResetResponse.partitions:type_name -> whence.v1.AppliedReset
-	10, // 65: whence.v1.GroupOffsetsService.CommitOffset:input_type -> whence.v1.CommitOffsetRequest
-	15, // 66: whence.v1.GroupOffsetsService.FetchOffset:input_type -> whence.v1.FetchOffsetRequest
-	21, // 67: whence.v1.GroupOffsetsService.ListGroups:input_type -> whence.v1.ListGroupsRequest
-	25, // 68: whence.v1.GroupOffsetsService.DeleteOffset:input_type -> whence.v1.DeleteOffsetRequest
-	28, // 69: whence.v1.GroupOffsetsService.DeleteGroup:input_type -> whence.v1.DeleteGroupRequest
-	30, // 70: whence.v1.GroupOffsetsService.GetGroupLag:input_type -> whence.v1.GetGroupLagRequest
-	45, // 71: whence.v1.GroupOffsetsService.PlanReset:input_type -> whence.v1.PlanResetRequest
-	48, // 72: whence.v1.GroupOffsetsService.ApplyReset:input_type -> whence.v1.ApplyResetRequest
-	12, // 73: whence.v1.GroupOffsetsService.CommitOffset:output_type -> whence.v1.CommitOffsetResponse
-	16, // 74: whence.v1.GroupOffsetsService.FetchOffset:output_type -> whence.v1.FetchOffsetResponse
-	22, // 75: whence.v1.GroupOffsetsService.ListGroups:output_type -> whence.v1.ListGroupsResponse
-	26, // 76: whence.v1.GroupOffsetsService.DeleteOffset:output_type -> whence.v1.DeleteOffsetResponse
-	29, // 77: whence.v1.GroupOffsetsService.DeleteGroup:output_type -> whence.v1.DeleteGroupResponse
-	31, // 78: whence.v1.GroupOffsetsService.GetGroupLag:output_type -> whence.v1.GetGroupLagResponse
-	46, // 79: whence.v1.GroupOffsetsService.PlanReset:output_type -> whence.v1.PlanResetResponse
-	49, // 80: whence.v1.GroupOffsetsService.ApplyReset:output_type -> whence.v1.ApplyResetResponse
-	73, // [73:81] is the sub-list for method output_type
-	65, // [65:73] is the sub-list for method input_type
-	65, // [65:65] is the sub-list for extension type_name
-	65, // [65:65] is the sub-list for extension extendee
-	0,  // [0:65] is the sub-list for field type_name
+	6,  // 36: whence.v1.LagSum.health:type_name -> whence.v1.LagHealth
+	7,  // 37: whence.v1.PartitionLag.status:type_name -> whence.v1.LagStatus
+	58, // 38: whence.v1.PartitionLag.bounds:type_name -> whence.v1.LogBounds
+	59, // 39: whence.v1.PartitionLag.next_unread:type_name -> whence.v1.RecordInfo
+	55, // 40: whence.v1.PartitionLag.error:type_name -> whence.v1.PartitionError
+	5,  // 41: whence.v1.PartitionLag.trend:type_name -> whence.v1.LagTrend
+	55, // 42: whence.v1.PartitionLag.records_error:type_name -> whence.v1.PartitionError
+	6,  // 43: whence.v1.PartitionLag.health:type_name -> whence.v1.LagHealth
+	60, // 44: whence.v1.ResetTarget.at_or_after:type_name -> whence.v1.TimePoint
+	39, // 45: whence.v1.ResetTarget.earliest:type_name -> whence.v1.ResetToEarliest
+	40, // 46: whence.v1.ResetTarget.latest:type_name -> whence.v1.ResetToLatest
+	41, // 47: whence.v1.ResetTarget.max_timestamp:type_name -> whence.v1.ResetToMaxTimestamp
+	42, // 48: whence.v1.ResetTarget.current:type_name -> whence.v1.ResetToCurrent
+	44, // 49: whence.v1.ResetTarget.offsets:type_name -> whence.v1.ResetToOffsets
+	43, // 50: whence.v1.ResetTarget.source_group:type_name -> whence.v1.ResetToSourceGroup
+	53, // 51: whence.v1.ResetToSourceGroup.topic_names:type_name -> whence.v1.ResetToSourceGroup.TopicNamesEntry
+	45, // 52: whence.v1.ResetToOffsets.offsets:type_name -> whence.v1.PartitionOffset
+	10, // 53: whence.v1.PlanResetRequest.topics:type_name -> whence.v1.TopicPartitions
+	38, // 54: whence.v1.PlanResetRequest.target:type_name -> whence.v1.ResetTarget
+	56, // 55: whence.v1.PlanResetRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	57, // 56: whence.v1.PlanResetRequest.scan:type_name -> whence.v1.ScanOptions
+	48, // 57: whence.v1.PlanResetResponse.partitions:type_name -> whence.v1.PlannedReset
+	24, // 58: whence.v1.PlanResetResponse.members:type_name -> whence.v1.GroupMember
+	54, // 59: whence.v1.PlanResetResponse.event_times:type_name -> whence.v1.PlanResetResponse.EventTimesEntry
+	8,  // 60: whence.v1.PlannedReset.outcome:type_name -> whence.v1.PlanOutcome
+	59, // 61: whence.v1.PlannedReset.record:type_name -> whence.v1.RecordInfo
+	58, // 62: whence.v1.PlannedReset.bounds:type_name -> whence.v1.LogBounds
+	55, // 63: whence.v1.PlannedReset.error:type_name -> whence.v1.PartitionError
+	9,  // 64: whence.v1.ApplyResetRequest.fallbacks:type_name -> whence.v1.FallbackChoice
+	10, // 65: whence.v1.ApplyResetRequest.accepted_fallbacks:type_name -> whence.v1.TopicPartitions
+	51, // 66: whence.v1.ApplyResetResponse.partitions:type_name -> whence.v1.AppliedReset
+	11, // 67: whence.v1.GroupOffsetsService.CommitOffset:input_type -> whence.v1.CommitOffsetRequest
+	16, // 68: whence.v1.GroupOffsetsService.FetchOffset:input_type -> whence.v1.FetchOffsetRequest
+	22, // 69: whence.v1.GroupOffsetsService.ListGroups:input_type -> whence.v1.ListGroupsRequest
+	26, // 70: whence.v1.GroupOffsetsService.DeleteOffset:input_type -> whence.v1.DeleteOffsetRequest
+	29, // 71: whence.v1.GroupOffsetsService.DeleteGroup:input_type -> whence.v1.DeleteGroupRequest
+	31, // 72: whence.v1.GroupOffsetsService.GetGroupLag:input_type -> whence.v1.GetGroupLagRequest
+	46, // 73: whence.v1.GroupOffsetsService.PlanReset:input_type -> whence.v1.PlanResetRequest
+	49, // 74: whence.v1.GroupOffsetsService.ApplyReset:input_type -> whence.v1.ApplyResetRequest
+	13, // 75: whence.v1.GroupOffsetsService.CommitOffset:output_type -> whence.v1.CommitOffsetResponse
+	17, // 76: whence.v1.GroupOffsetsService.FetchOffset:output_type -> whence.v1.FetchOffsetResponse
+	23, // 77: whence.v1.GroupOffsetsService.ListGroups:output_type -> whence.v1.ListGroupsResponse
+	27, // 78: whence.v1.GroupOffsetsService.DeleteOffset:output_type -> whence.v1.DeleteOffsetResponse
+	30, // 79: whence.v1.GroupOffsetsService.DeleteGroup:output_type -> whence.v1.DeleteGroupResponse
+	32, // 80: whence.v1.GroupOffsetsService.GetGroupLag:output_type -> whence.v1.GetGroupLagResponse
+	47, // 81: whence.v1.GroupOffsetsService.PlanReset:output_type -> whence.v1.PlanResetResponse
+	50, // 82: whence.v1.GroupOffsetsService.ApplyReset:output_type -> whence.v1.ApplyResetResponse
+	75, // [75:83] is the sub-list for method output_type
+	67, // [67:75] is the sub-list for method input_type
+	67, // [67:67] is the sub-list for extension type_name
+	67, // [67:67] is the sub-list for extension extendee
+	0,  // [0:67] is the sub-list for field type_name
 }
 
 func init() { file_whence_v1_group_offsets_service_proto_init() }
@@ -5046,7 +5184,7 @@ func file_whence_v1_group_offsets_service_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_whence_v1_group_offsets_service_proto_rawDesc), len(file_whence_v1_group_offsets_service_proto_rawDesc)),
-			NumEnums:      9,
+			NumEnums:      10,
 			NumMessages:   45,
 			NumExtensions: 0,
 			NumServices:   1,

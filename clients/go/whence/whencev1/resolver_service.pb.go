@@ -1139,8 +1139,8 @@ type TimestampAnswer struct {
 	// The record timestamp minus the target, in milliseconds. Set for FOUND with a time-based
 	// position.
 	DistanceMs *int64 `protobuf:"varint,6,opt,name=distance_ms,json=distanceMs,proto3,oneof" json:"distance_ms,omitempty"`
-	// Whether deleted records could have changed the result. For at_or_after and max_timestamp, a
-	// deleted record may have been at or after the time; WindowAnswer.start_cut explains what the
+	// Whether deleted records could have changed the result. One may have been at or after the time of
+	// at_or_after, or newer than the result of max_timestamp; WindowAnswer.start_cut explains what the
 	// server can know about that. For at_or_before and all_after, records were deleted and no
 	// remaining record is older than the target.
 	StartCut bool `protobuf:"varint,7,opt,name=start_cut,json=startCut,proto3" json:"start_cut,omitempty"`

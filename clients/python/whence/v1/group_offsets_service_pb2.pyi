@@ -61,6 +61,23 @@ class LagTrend(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     LAG_TREND_FALLING_BEHIND: _ClassVar[LagTrend]
     LAG_TREND_STALLED: _ClassVar[LagTrend]
 
+class LagHealth(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    LAG_HEALTH_UNSPECIFIED: _ClassVar[LagHealth]
+    LAG_HEALTH_HEALTHY: _ClassVar[LagHealth]
+    LAG_HEALTH_MEASURING: _ClassVar[LagHealth]
+    LAG_HEALTH_CATCHING_UP: _ClassVar[LagHealth]
+    LAG_HEALTH_BEHIND: _ClassVar[LagHealth]
+    LAG_HEALTH_NO_COMMIT: _ClassVar[LagHealth]
+    LAG_HEALTH_AHEAD_OF_END: _ClassVar[LagHealth]
+    LAG_HEALTH_STOPPED: _ClassVar[LagHealth]
+    LAG_HEALTH_FALLING_BEHIND: _ClassVar[LagHealth]
+    LAG_HEALTH_STALE_TOPIC: _ClassVar[LagHealth]
+    LAG_HEALTH_FAILED: _ClassVar[LagHealth]
+    LAG_HEALTH_STUCK: _ClassVar[LagHealth]
+    LAG_HEALTH_DATA_AT_RISK: _ClassVar[LagHealth]
+    LAG_HEALTH_LOST_RECORDS: _ClassVar[LagHealth]
+
 class LagStatus(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
     LAG_STATUS_UNSPECIFIED: _ClassVar[LagStatus]
@@ -124,6 +141,20 @@ LAG_TREND_CATCHING_UP: LagTrend
 LAG_TREND_STEADY: LagTrend
 LAG_TREND_FALLING_BEHIND: LagTrend
 LAG_TREND_STALLED: LagTrend
+LAG_HEALTH_UNSPECIFIED: LagHealth
+LAG_HEALTH_HEALTHY: LagHealth
+LAG_HEALTH_MEASURING: LagHealth
+LAG_HEALTH_CATCHING_UP: LagHealth
+LAG_HEALTH_BEHIND: LagHealth
+LAG_HEALTH_NO_COMMIT: LagHealth
+LAG_HEALTH_AHEAD_OF_END: LagHealth
+LAG_HEALTH_STOPPED: LagHealth
+LAG_HEALTH_FALLING_BEHIND: LagHealth
+LAG_HEALTH_STALE_TOPIC: LagHealth
+LAG_HEALTH_FAILED: LagHealth
+LAG_HEALTH_STUCK: LagHealth
+LAG_HEALTH_DATA_AT_RISK: LagHealth
+LAG_HEALTH_LOST_RECORDS: LagHealth
 LAG_STATUS_UNSPECIFIED: LagStatus
 LAG_STATUS_CAUGHT_UP: LagStatus
 LAG_STATUS_BEHIND: LagStatus
@@ -502,7 +533,7 @@ class LagSample(_message.Message):
     def __init__(self, time_ms: _Optional[int] = ..., offset_lag: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ...) -> None: ...
 
 class LagSum(_message.Message):
-    __slots__ = ("partition_count", "offset_lag", "record_lag", "max_staleness_ms", "max_span_ms", "partitions_without_offset", "partitions_stale", "partitions_below_start", "partitions_ahead_of_end", "partitions_failed", "partitions_uncounted", "partitions_uncommitted", "uncommitted_backlog_offsets", "trend", "catch_up_ms", "retention_margin_ms", "partitions_unreadable")
+    __slots__ = ("partition_count", "offset_lag", "record_lag", "max_staleness_ms", "max_span_ms", "partitions_without_offset", "partitions_stale", "partitions_below_start", "partitions_ahead_of_end", "partitions_failed", "partitions_uncounted", "partitions_uncommitted", "uncommitted_backlog_offsets", "trend", "catch_up_ms", "retention_margin_ms", "partitions_unreadable", "health")
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
     OFFSET_LAG_FIELD_NUMBER: _ClassVar[int]
     RECORD_LAG_FIELD_NUMBER: _ClassVar[int]
@@ -520,6 +551,7 @@ class LagSum(_message.Message):
     CATCH_UP_MS_FIELD_NUMBER: _ClassVar[int]
     RETENTION_MARGIN_MS_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_UNREADABLE_FIELD_NUMBER: _ClassVar[int]
+    HEALTH_FIELD_NUMBER: _ClassVar[int]
     partition_count: int
     offset_lag: int
     record_lag: int
@@ -537,10 +569,11 @@ class LagSum(_message.Message):
     catch_up_ms: int
     retention_margin_ms: int
     partitions_unreadable: int
-    def __init__(self, partition_count: _Optional[int] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ..., max_span_ms: _Optional[int] = ..., partitions_without_offset: _Optional[int] = ..., partitions_stale: _Optional[int] = ..., partitions_below_start: _Optional[int] = ..., partitions_ahead_of_end: _Optional[int] = ..., partitions_failed: _Optional[int] = ..., partitions_uncounted: _Optional[int] = ..., partitions_uncommitted: _Optional[int] = ..., uncommitted_backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., partitions_unreadable: _Optional[int] = ...) -> None: ...
+    health: LagHealth
+    def __init__(self, partition_count: _Optional[int] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ..., max_span_ms: _Optional[int] = ..., partitions_without_offset: _Optional[int] = ..., partitions_stale: _Optional[int] = ..., partitions_below_start: _Optional[int] = ..., partitions_ahead_of_end: _Optional[int] = ..., partitions_failed: _Optional[int] = ..., partitions_uncounted: _Optional[int] = ..., partitions_uncommitted: _Optional[int] = ..., uncommitted_backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., partitions_unreadable: _Optional[int] = ..., health: _Optional[_Union[LagHealth, str]] = ...) -> None: ...
 
 class PartitionLag(_message.Message):
-    __slots__ = ("topic", "partition", "status", "committed_offset", "bounds", "offset_lag", "record_lag", "next_unread", "staleness_ms", "span_ms", "future_timestamp", "lost_offsets", "ahead_by", "error", "compaction_check_age_ms", "member_id", "client_id", "host", "backlog_offsets", "trend", "trend_window_ms", "catch_up_ms", "retention_margin_ms", "records_error")
+    __slots__ = ("topic", "partition", "status", "committed_offset", "bounds", "offset_lag", "record_lag", "next_unread", "staleness_ms", "span_ms", "future_timestamp", "lost_offsets", "ahead_by", "error", "compaction_check_age_ms", "member_id", "client_id", "host", "backlog_offsets", "trend", "trend_window_ms", "catch_up_ms", "retention_margin_ms", "records_error", "health")
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
@@ -565,6 +598,7 @@ class PartitionLag(_message.Message):
     CATCH_UP_MS_FIELD_NUMBER: _ClassVar[int]
     RETENTION_MARGIN_MS_FIELD_NUMBER: _ClassVar[int]
     RECORDS_ERROR_FIELD_NUMBER: _ClassVar[int]
+    HEALTH_FIELD_NUMBER: _ClassVar[int]
     topic: str
     partition: int
     status: LagStatus
@@ -589,7 +623,8 @@ class PartitionLag(_message.Message):
     catch_up_ms: int
     retention_margin_ms: int
     records_error: _common_pb2.PartitionError
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., status: _Optional[_Union[LagStatus, str]] = ..., committed_offset: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., next_unread: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., staleness_ms: _Optional[int] = ..., span_ms: _Optional[int] = ..., future_timestamp: bool = ..., lost_offsets: _Optional[int] = ..., ahead_by: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., member_id: _Optional[str] = ..., client_id: _Optional[str] = ..., host: _Optional[str] = ..., backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., trend_window_ms: _Optional[int] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., records_error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+    health: LagHealth
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., status: _Optional[_Union[LagStatus, str]] = ..., committed_offset: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., next_unread: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., staleness_ms: _Optional[int] = ..., span_ms: _Optional[int] = ..., future_timestamp: bool = ..., lost_offsets: _Optional[int] = ..., ahead_by: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., member_id: _Optional[str] = ..., client_id: _Optional[str] = ..., host: _Optional[str] = ..., backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., trend_window_ms: _Optional[int] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., records_error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., health: _Optional[_Union[LagHealth, str]] = ...) -> None: ...
 
 class ResetTarget(_message.Message):
     __slots__ = ("at_or_after", "earliest", "latest", "max_timestamp", "offset", "shift_by", "current", "group", "offsets", "source_group")
