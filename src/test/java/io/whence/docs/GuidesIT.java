@@ -165,8 +165,9 @@ class GuidesIT {
   @Test
   void lookupExample_givesTheDocumentedOffsets() throws Exception {
     String page = Files.readString(Path.of("docs/lookup-semantics.md"));
+    String timestamps = find("\\| Timestamp .*", page).get(0).group();
     ExampleData.createEvents(
-        prod, find("\\| (\\d\\d:\\d\\d)", page).stream().map(time -> time.group(1)).toList());
+        prod, find("\\| (\\d\\d:\\d\\d)", timestamps).stream().map(time -> time.group(1)).toList());
     List<GuideStep> steps = new ArrayList<>();
     steps.add(new GuideStep("", "whence serve --no-embedded --kafka prod=kafka:9092", ""));
     for (MatchResult row : find("\\| `(--.*?)` \\| (\\d+) \\|", page)) {
