@@ -1,12 +1,13 @@
 package io.whence.grpc;
 
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.whence.service.Operations;
 import io.whence.service.call.Dispatcher;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
+import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.DeleteGroupRequest;
 import io.whence.v1.DeleteGroupResponse;
 import io.whence.v1.DeleteOffsetRequest;
@@ -32,18 +33,10 @@ class GroupOffsetsGrpcService extends GroupOffsetsServiceGrpc.GroupOffsetsServic
     this.operations = operations;
   }
 
-  /**
-   * Registers the CommitOffset handler explicitly. It responds with already serialized bytes, so it
-   * cannot override the generated service method.
-   */
   @Override
-  public ServerServiceDefinition bindService() {
-    return new EncodedResponses(super.bindService())
-        .unary(
-            GroupOffsetsServiceGrpc.getCommitOffsetMethod(),
-            (request, observer) ->
-                UnaryCall.run(dispatcher, operations.commitOffset, request, observer))
-        .build();
+  public void commitOffset(
+      CommitOffsetRequest request, StreamObserver<CommitOffsetResponse> observer) {
+    UnaryCall.run(dispatcher, operations.commitOffset, request, observer);
   }
 
   @Override

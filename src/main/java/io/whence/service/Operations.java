@@ -52,6 +52,7 @@ import io.whence.v1.AppendResponse;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.CreateTopicRequest;
 import io.whence.v1.CreateTopicResponse;
 import io.whence.v1.DeleteGroupRequest;
@@ -125,8 +126,8 @@ public final class Operations {
   public final Operation.Streaming<ExportRecordsRequest, ExportRecordsResponse> exportRecords;
   public final Operation<GetSchemaRequest, GetSchemaResponse> getSchema =
       lookup("GetSchema", WRITE, sync(SchemaHandler::get));
-  public final Operation<CommitOffsetRequest, EncodedMessage> commitOffset =
-      write("CommitOffset", COMMIT, CommitHandler::commit, encoded -> 0);
+  public final Operation<CommitOffsetRequest, CommitOffsetResponse> commitOffset =
+      write("CommitOffset", COMMIT, CommitHandler::commit, CommitOffsetResponse::getResultsCount);
   public final Operation<ApplyResetRequest, ApplyResetResponse> applyReset;
   public final Operation<DeleteOffsetRequest, DeleteOffsetResponse> deleteOffset =
       write(

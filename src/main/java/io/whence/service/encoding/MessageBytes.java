@@ -125,12 +125,6 @@ public final class MessageBytes {
     position += size;
   }
 
-  /** Writes fields that are already encoded. */
-  public void writeRawBytes(byte[] fields) {
-    System.arraycopy(fields, 0, bytes, position, fields.length);
-    position += fields.length;
-  }
-
   /**
    * Begins a nested message that is usually shorter than 128 bytes, and returns the position of its
    * content for {@link #endMessage}. Grows the buffer if needed.

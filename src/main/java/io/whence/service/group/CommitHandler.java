@@ -11,9 +11,9 @@ import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
-import io.whence.service.encoding.EncodedMessage;
 import io.whence.source.LogSource;
 import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.CommitOffsetResponse;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class CommitHandler {
   private final CallScope scope;
   private final GroupOffsets groupOffsets;
   private final CommitBatches batches;
-  private final CommitEncoder encoder;
+  private final CommitResponses responses;
   private final String writer;
 
   private CommitHandler(CommitOffsetRequest request, CallScope scope, CommitBatches batches) {
@@ -55,19 +55,18 @@ public final class CommitHandler {
     this.scope = scope;
     this.batches = batches;
     groupOffsets = scope.groupOffsets(source);
-    encoder = new CommitEncoder(request, scope, source.name(), batches);
+    responses = new CommitResponses(request, scope, source.name(), batches);
     writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
   }
 
-  /** Emits an encoded {@code CommitOffsetResponse}. */
-  public static Uni<EncodedMessage> commit(CommitOffsetRequest request, CallScope scope) {
+  public static Uni<CommitOffsetResponse> commit(CommitOffsetRequest request, CallScope scope) {
     CommitBatches batches = CommitBatches.of(request, scope.limits());
     CommitHandler handler = new CommitHandler(request, scope, batches);
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
     return handler.commitAllGroups();
   }
 
-  private Uni<EncodedMessage> commitAllGroups() {
+  private Uni<CommitOffsetResponse> commitAllGroups() {
     List<GroupCommitResult> provisionalResults = new ArrayList<>(batches.all().size());
     List<CompletableFuture<GroupCommitResult>> resultFutures =
         new ArrayList<>(batches.all().size());
@@ -89,13 +88,13 @@ public final class CommitHandler {
       }
     }
     if (!allResultsKnown) {
-      return allOf(resultFutures).map(done -> encodeFinalResults(resultFutures));
+      return allOf(resultFutures).map(done -> finalResponse(resultFutures));
     }
     failIfAllRejected(provisionalResults);
     // When Whence stores the offsets itself, the results are known before the fsync completes.
-    // Encode these provisional results while waiting. The response needs to be rebuilt only if a
+    // Build the response from them while waiting. The response needs to be rebuilt only if a
     // write fails.
-    EncodedMessage response = encoder.encodeResponse(provisionalResults);
+    CommitOffsetResponse response = responses.build(provisionalResults);
     return allOf(resultFutures)
         .map(done -> reuseOrRebuildResponse(response, provisionalResults, resultFutures));
   }
@@ -107,17 +106,17 @@ public final class CommitHandler {
   }
 
   /** Builds the response for commits whose results are known only after they complete. */
-  private EncodedMessage encodeFinalResults(
+  private CommitOffsetResponse finalResponse(
       List<CompletableFuture<GroupCommitResult>> resultFutures) {
     List<GroupCommitResult> finalResults =
         resultFutures.stream().map(CompletableFuture::join).toList();
     failIfAllRejected(finalResults);
-    encoder.recordMetrics(finalResults);
-    return encoder.encodeResponse(finalResults);
+    responses.recordMetrics(finalResults);
+    return responses.build(finalResults);
   }
 
-  private EncodedMessage reuseOrRebuildResponse(
-      EncodedMessage response,
+  private CommitOffsetResponse reuseOrRebuildResponse(
+      CommitOffsetResponse response,
       List<GroupCommitResult> provisionalResults,
       List<CompletableFuture<GroupCommitResult>> resultFutures) {
     List<GroupCommitResult> finalResults = new ArrayList<>(resultFutures.size());
@@ -128,8 +127,8 @@ public final class CommitHandler {
       finalResults.add(result);
     }
     failIfAllRejected(finalResults);
-    encoder.recordMetrics(finalResults);
-    return provisionalResultsCorrect ? response : encoder.encodeResponse(finalResults);
+    responses.recordMetrics(finalResults);
+    return provisionalResultsCorrect ? response : responses.build(finalResults);
   }
 
   private CommitRequest request(CommitBatches.Batch batch) {
@@ -191,7 +190,7 @@ public final class CommitHandler {
   private void failIfAllRejected(List<GroupCommitResult> results) {
     WhenceException firstRejection = results.get(0).rejection();
     if (firstRejection != null && results.stream().allMatch(GroupCommitResult::isRejected)) {
-      encoder.recordMetrics(results);
+      responses.recordMetrics(results);
       throw firstRejection;
     }
   }

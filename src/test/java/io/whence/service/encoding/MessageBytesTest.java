@@ -30,7 +30,7 @@ class MessageBytesTest {
     out.writeMessage(field, nested);
     protobuf.writeMessage(field, nested);
     int contentStart = out.beginMessage(field, 200);
-    out.writeRawBytes(new byte[200]);
+    out.moveTo(out.position() + 200);
     out.endMessage(contentStart);
     protobuf.writeBytes(field, ByteString.copyFrom(new byte[200]));
     contentStart = out.beginLengthDelimited(field);

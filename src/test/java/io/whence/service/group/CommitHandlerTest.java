@@ -3,7 +3,6 @@ package io.whence.service.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.smallrye.mutiny.unchecked.Unchecked;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
@@ -218,7 +217,6 @@ class CommitHandlerTest {
           }
         };
     return CommitHandler.commit(request, groups.scope("CommitOffset", counting))
-        .map(Unchecked.function(encoded -> CommitOffsetResponse.parseFrom(encoded.buffer())))
         .subscribeAsCompletionStage();
   }
 

@@ -33,7 +33,6 @@ public final class KnownGroups implements GroupOffsets {
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
   private final Map<String, List<ShareOffset>> shareGroups = new ConcurrentHashMap<>();
   private final Map<String, WhenceException> describeFailures = new ConcurrentHashMap<>();
-  volatile List<String> commitWarnings = List.of();
   private volatile Consumer<String> probe = group -> {};
 
   /** Sets a callback that runs before each read of a group. */
@@ -99,11 +98,6 @@ public final class KnownGroups implements GroupOffsets {
   public List<OffsetChange> history(
       String group, TopicPartition partition, int limit, Cancellation cancellation) {
     return List.of();
-  }
-
-  @Override
-  public List<String> commitWarnings() {
-    return commitWarnings;
   }
 
   @Override
