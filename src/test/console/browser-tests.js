@@ -284,7 +284,7 @@ export async function browserTests(t, server, browser) {
     await open({ view: 'groups' });
     await hasColumn(1, ['billing', MARKUP]);
     await page.getByRole('link', { name: MARKUP }).click();
-    await hasColumn(7, [400, 400, 400, 400]);
+    await hasColumn(6, [400, 400, 400, 400]);
     assert.equal(await page.locator('h1').innerText(), MARKUP);
     for (const group of [MARKUP, 'é\\\n\t']) {
       await open({ view: 'reset', source: 'prod', group, topic: 'orders', at: START });
