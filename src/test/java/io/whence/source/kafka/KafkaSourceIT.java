@@ -223,14 +223,23 @@ class KafkaSourceIT {
   @Test
   void segmentCorruptedWhileInUse_isFetchedAgain() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 1);
+    checkAll();
+    Path replica = directory.resolve(id("orders").toString()).resolve("orders-1");
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
-      for (int i = 0; i < 5; i++) {
-        traffic.burst();
-      }
+      // Small appends stay in memory, where they cannot be corrupted.
+      await()
+          .atMost(LIMIT)
+          .until(
+              () -> {
+                traffic.burst();
+                return !writtenSegments(replica).isEmpty();
+              });
     }
     checkAll();
     LogSnapshot intact = rig.source().snapshot(partition);
-    flipBytes(directory.resolve(id("orders").toString()).resolve("orders-1"));
+    for (Path segment : writtenSegments(replica)) {
+      corruptFirstBatchHeader(segment);
+    }
     assertThatThrownBy(() -> readAll(intact))
         .isInstanceOfSatisfying(
             WhenceException.class,
@@ -278,19 +287,21 @@ class KafkaSourceIT {
     return endOffsetOf(log);
   }
 
-  /** Corrupts the header of the first batch in each segment. */
-  private static void flipBytes(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".log")).toList()) {
-        try (FileChannel channel =
-            FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-          ByteBuffer firstByte = ByteBuffer.allocate(1);
-          if (channel.read(firstByte, 30) == 1) {
-            firstByte.put(0, (byte) (firstByte.get(0) ^ 0x10));
-            channel.write(firstByte.flip(), 30);
-          }
-        }
-      }
+  private static List<Path> writtenSegments(Path replica) throws IOException {
+    try (Stream<Path> files = Files.list(replica)) {
+      return files
+          .filter(file -> file.toString().endsWith(".log") && file.toFile().length() > 0)
+          .toList();
+    }
+  }
+
+  private static void corruptFirstBatchHeader(Path segment) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      ByteBuffer oneByte = ByteBuffer.allocate(1);
+      assertThat(channel.read(oneByte, 30)).isOne();
+      oneByte.put(0, (byte) (oneByte.get(0) ^ 0x10));
+      channel.write(oneByte.flip(), 30);
     }
   }
 
