@@ -19,6 +19,7 @@ import io.whence.resolve.Histogram;
 import io.whence.source.BrokerWait;
 import io.whence.source.ExpectedDownload;
 import io.whence.source.IndexProgress;
+import io.whence.source.OnDemandIndex;
 import io.whence.source.ReadRange;
 import io.whence.source.SourceHealth;
 import io.whence.source.kafka.index.IndexLimits;
@@ -154,10 +155,18 @@ class IndexCoverageIT {
   }
 
   private void restart(StartPoint start, IndexLimits limits) throws IOException {
+    restart(start, limits, 20_000);
+  }
+
+  private void restart(StartPoint start, IndexLimits limits, int fetchBytes) throws IOException {
     closeSource();
     fetchedBytes.set(0);
     Map<String, Object> client =
-        Map.of("bootstrap.servers", broker.bootstrapServers(), "max.partition.fetch.bytes", 20_000);
+        Map.of(
+            "bootstrap.servers",
+            broker.bootstrapServers(),
+            "max.partition.fetch.bytes",
+            fetchBytes);
     rig =
         KafkaSourceRig.open(
             directory(), client, start, topic, Duration.ofMillis(250), limits, new Events());
@@ -407,6 +416,61 @@ class IndexCoverageIT {
     }
     new SnapshotQueries(nowMs, new Random(nowMs))
         .verify(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
+  }
+
+  @Test
+  void backfillOfSeveralChunks_downloadsLittleMoreThanItsEstimate() throws IOException {
+    KafkaTopics.create(admin, topic, 1);
+    Map<String, Object> fullBatches =
+        Map.of("bootstrap.servers", broker.bootstrapServers(), "linger.ms", 30_000);
+    try (var bulk =
+        KafkaProducers.create(fullBatches, new ByteArraySerializer(), new ByteArraySerializer())) {
+      for (int offset = 0; offset < 40_000; offset++) {
+        bulk.send(new ProducerRecord<>(topic, 0, nowMs + offset, null, new byte[100]));
+      }
+    }
+    restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT, 1 << 20);
+    OnDemandIndex index = source.indexing().onDemandIndex().orElseThrow();
+    long estimatedBytes =
+        index
+            .estimate(topic, 0, Map.of(), BrokerWaits.inline(Cancellation.NONE))
+            .await()
+            .atMost(LIMIT)
+            .orElseThrow()
+            .bytes();
+
+    index.start(topic, 0);
+
+    awaitIndexFrom(0);
+    await().atMost(LIMIT).until(() -> fetchedBytes.get() >= estimatedBytes);
+    assertThat(fetchedBytes.get()).isLessThan(estimatedBytes * 115 / 100);
+    new SnapshotQueries(nowMs, new Random(nowMs))
+        .verify(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
+  }
+
+  @Test
+  void backfillReachesBatchesAboveItsFetchSize_completesEveryPartition() throws IOException {
+    int partitions = 4;
+    KafkaTopics.create(admin, topic, partitions);
+    for (int offset = 0; offset < 4_100; offset++) {
+      for (int number = 0; number < partitions; number++) {
+        send(number, nowMs + offset, offset < 4 ? 300_000 : 1);
+      }
+    }
+    producer.flush();
+    restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT, 1 << 20);
+
+    source.indexing().onDemandIndex().orElseThrow().start(topic, 0);
+
+    for (int number = 0; number < partitions; number++) {
+      TopicPartition each = new TopicPartition(topic, number);
+      await()
+          .atMost(LIMIT)
+          .ignoreExceptions()
+          .until(() -> source.snapshot(each).firstOffset() == 0);
+      new SnapshotQueries(nowMs, new Random(nowMs))
+          .verify(source.snapshot(each), BrokerComparison.oracle(broker, admin, each), 20);
+    }
   }
 
   @Test

@@ -68,6 +68,10 @@ final class FeedHandle {
     return feed.bandwidth();
   }
 
+  int maxFetchBytes(long fetchOffset) {
+    return feed.maxFetchBytes(fetchOffset);
+  }
+
   long awaitedOffset() {
     return feed.awaitedOffset();
   }

@@ -81,6 +81,14 @@ public interface PartitionFeed {
   }
 
   /**
+   * Returns the most bytes worth fetching from an offset, at least 1. The offset may be ahead of
+   * the records that the feed has received. Called by the I/O thread; must not block.
+   */
+  default int maxFetchBytes(long fetchOffset) {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
    * A client's lookup may have to wait until the local log reaches a certain offset. Returns the
    * most recent such offset, or -1 if there is none. If this offset is beyond the fetch position,
    * the fetcher fetches the partition immediately instead of pausing between requests. Called by

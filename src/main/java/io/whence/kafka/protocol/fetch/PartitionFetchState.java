@@ -257,12 +257,13 @@ final class PartitionFetchState {
 
   /** Converts a requested partition to Kafka's representation of a Fetch request entry. */
   PartitionData toPartitionData(RequestedPartition requested, int maxBytes) {
+    long fetchOffset = requested.position().nextOffset();
     int lastEpoch = requested.position().lastEpoch();
     return new PartitionData(
         topicId,
-        requested.position().nextOffset(),
+        fetchOffset,
         FetchRequest.INVALID_LOG_START_OFFSET,
-        maxBytes,
+        Math.min(maxBytes, feed.maxFetchBytes(fetchOffset)),
         epoch,
         lastEpoch < 0 ? Optional.empty() : Optional.of(lastEpoch));
   }

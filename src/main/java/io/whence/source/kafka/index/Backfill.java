@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Backfill implements PartitionFeed {
   private final FollowedPartition replica;
   private final BackfillLog log;
+  private final FetchSizeEstimator fetchSizes;
   private final Bandwidth bandwidth;
 
   /** Counts the downloaded bytes toward the topic's {@code max-backfill} limit. */
@@ -51,12 +52,14 @@ final class Backfill implements PartitionFeed {
   Backfill(
       FollowedPartition replica,
       BackfillLog log,
+      FetchSizeEstimator fetchSizes,
       Bandwidth bandwidth,
       IndexDemand indexDemand,
       Runnable onFinished) {
     this.indexDemand = indexDemand;
     this.replica = replica;
     this.log = log;
+    this.fetchSizes = fetchSizes;
     this.bandwidth = bandwidth;
     this.onFinished = onFinished;
     this.initialTruncationCount = replica.truncationCount();
@@ -119,6 +122,11 @@ final class Backfill implements PartitionFeed {
   }
 
   @Override
+  public int maxFetchBytes(long fetchOffset) {
+    return fetchSizes.fetchBytes(log.endOffset() - fetchOffset);
+  }
+
+  @Override
   public boolean isFinished() {
     return complete || rejected || limitReached;
   }
@@ -135,6 +143,7 @@ final class Backfill implements PartitionFeed {
       return;
     }
     indexDemand.addBackfilledBytes(topicId(), batches.remaining());
+    fetchSizes.observe(batches);
     try {
       log.append(
           replica.withStoredTimestamps(batches),

@@ -5,18 +5,19 @@ import io.whence.source.IndexProgress;
 /**
  * The range of older offsets to add to a partition's replica. The range is fetched in chunks,
  * starting with the newest chunk. The {@code meter} estimates the remaining time from the number of
- * offsets fetched so far.
+ * offsets fetched so far. The chunks share the {@code fetchSizes}.
  */
-record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
+record BackfillRange(
+    long startOffset, long endOffset, DownloadMeter meter, FetchSizeEstimator fetchSizes) {
   private static final long MIN_CHUNK_OFFSETS = 1 << 12;
   private static final long MAX_CHUNK_OFFSETS = 1 << 22;
 
   BackfillRange(long startOffset, long endOffset) {
-    this(startOffset, endOffset, new DownloadMeter(0, System.nanoTime()));
+    this(startOffset, endOffset, new DownloadMeter(0, System.nanoTime()), new FetchSizeEstimator());
   }
 
   BackfillRange startingAt(long offset) {
-    return new BackfillRange(offset, endOffset, meter);
+    return new BackfillRange(offset, endOffset, meter, fetchSizes);
   }
 
   /**
@@ -25,13 +26,16 @@ record BackfillRange(long startOffset, long endOffset, DownloadMeter meter) {
    */
   BackfillRange resumed(long stagedOffsetCount) {
     return new BackfillRange(
-        startOffset, endOffset, new DownloadMeter(stagedOffsetCount, System.nanoTime()));
+        startOffset,
+        endOffset,
+        new DownloadMeter(stagedOffsetCount, System.nanoTime()),
+        fetchSizes);
   }
 
   /**
    * Returns the number of offsets in the next chunk. Chunks get larger as the backfill proceeds,
-   * because every chunk has a fixed cost: it adds a log segment, and its last Fetch response
-   * includes records beyond the end of the chunk.
+   * because every chunk has a fixed cost: it adds a log segment, and the batches at its ends are
+   * downloaded again by its neighbors.
    *
    * @param firstOffset the replica's current first offset, at which the next chunk ends
    */

@@ -154,7 +154,8 @@ public final class Backfills {
               Math.max(range.startOffset(), prefix.startOffset()),
               range.nextChunkSize(prefix.endOffset()));
       Backfill backfill =
-          new Backfill(partition, log, bandwidth, planner.indexDemand(), onComplete);
+          new Backfill(
+              partition, log, range.fetchSizes(), bandwidth, planner.indexDemand(), onComplete);
       if (log.endOffset() == range.endOffset()) {
         ranges.put(partition, range.resumed(backfill.stagedOffsetCount()));
       }
