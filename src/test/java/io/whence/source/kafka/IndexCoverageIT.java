@@ -419,14 +419,15 @@ class IndexCoverageIT {
   }
 
   @Test
-  void backfillOfSeveralChunks_downloadsLittleMoreThanItsEstimate() throws IOException {
+  void backfillAndItsExtension_downloadLittleMoreThanTheirRecords() throws IOException {
     KafkaTopics.create(admin, topic, 1);
     Map<String, Object> fullBatches =
         Map.of("bootstrap.servers", broker.bootstrapServers(), "linger.ms", 30_000);
     try (var bulk =
         KafkaProducers.create(fullBatches, new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int offset = 0; offset < 40_000; offset++) {
-        bulk.send(new ProducerRecord<>(topic, 0, nowMs + offset, null, new byte[100]));
+        bulk.send(
+            new ProducerRecord<>(topic, 0, offset < 100 ? timeOf(0) : nowMs, null, new byte[100]));
       }
     }
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT, 1 << 20);
@@ -439,11 +440,14 @@ class IndexCoverageIT {
             .orElseThrow()
             .bytes();
 
+    index.start(topic, nowMs);
+    awaitIndexFrom(100);
+    long firstBytes = fetchedBytes.get();
     index.start(topic, 0);
-
     awaitIndexFrom(0);
-    await().atMost(LIMIT).until(() -> fetchedBytes.get() >= estimatedBytes);
-    assertThat(fetchedBytes.get()).isLessThan(estimatedBytes * 115 / 100);
+
+    assertThat(firstBytes).isBetween(estimatedBytes * 95 / 100, estimatedBytes * 115 / 100);
+    assertThat(fetchedBytes.get() - firstBytes).as("bytes for 100 offsets").isLessThan(200_000);
     new SnapshotQueries(nowMs, new Random(nowMs))
         .verify(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
   }
@@ -455,6 +459,9 @@ class IndexCoverageIT {
     for (int offset = 0; offset < 4_100; offset++) {
       for (int number = 0; number < partitions; number++) {
         send(number, nowMs + offset, offset < 4 ? 300_000 : 1);
+      }
+      if (offset == 3) {
+        producer.flush(); // Keeps the large batches out of the first chunk.
       }
     }
     producer.flush();

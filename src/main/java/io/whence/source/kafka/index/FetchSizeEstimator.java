@@ -4,13 +4,18 @@ import io.whence.record.RecordBatch;
 import java.nio.ByteBuffer;
 
 /**
- * Predicts the size of a range of a partition's offsets from the batches that were fetched last. A
- * Fetch has no end offset, so only its size can keep it from going far past the end of a range. One
+ * Predicts the size of a range of a partition's offsets from the batches fetched so far. A Fetch
+ * has no end offset, so only its size can keep it from going far past the end of a range. One
  * thread may write; any thread may read.
  */
 final class FetchSizeEstimator {
-  private volatile double bytesPerOffset = Double.POSITIVE_INFINITY;
-  private volatile long largestBatchBytes;
+  /** The batch size to assume until one is known. */
+  static final int FIRST_FETCH_BYTES = 64 << 10;
+
+  private long observedBytes;
+  private long observedOffsets;
+  private volatile double bytesPerOffset;
+  private volatile long largestBatchBytes = FIRST_FETCH_BYTES;
 
   /** Measures a response of complete batches. An empty one changes nothing. */
   void observe(ByteBuffer batches) {
@@ -24,12 +29,14 @@ final class FetchSizeEstimator {
       largest = Math.max(largest, batch.wrap(batches, position).sizeInBytes());
     }
     largestBatchBytes = largest;
-    bytesPerOffset = (double) batches.limit() / (double) (batch.lastOffset() - firstOffset + 1);
+    observedBytes += batches.limit();
+    observedOffsets += batch.lastOffset() - firstOffset + 1;
+    bytesPerOffset = (double) observedBytes / (double) observedOffsets;
   }
 
   /**
-   * Returns the Fetch size for a number of offsets, which is unlimited before the first response.
-   * It includes one more batch, because ranges do not end at batch boundaries.
+   * Returns the Fetch size for a number of offsets. It includes one more batch, because ranges do
+   * not end at batch boundaries.
    */
   int fetchBytes(long offsetCount) {
     if (offsetCount <= 0) {

@@ -14,10 +14,10 @@ class FetchSizeEstimatorTest {
   private final ByteBuffer fourOffsets = ByteBuffer.wrap(Bytes.concat(large, small));
 
   @Test
-  void noRecordsObserved_sizeIsUnlimited() {
+  void noRecordsObserved_sizeIsSmall() {
     estimator.observe(ByteBuffer.allocate(0));
 
-    assertThat(estimator.fetchBytes(1)).isEqualTo(Integer.MAX_VALUE);
+    assertThat(estimator.fetchBytes(1_000_000)).isEqualTo(FetchSizeEstimator.FIRST_FETCH_BYTES);
   }
 
   @Test
