@@ -53,7 +53,7 @@ export function estimateFrom(fromMs) {
   const remote = remoteOffsetCount === '0' ? '' : `, ${count(remoteOffsetCount)} of them in tiered storage`;
   const text =
     `Indexing downloads ${known} (${plural(offsetCount, 'offset')}${remote}), then every new record. ` +
-    'Very large batches add to this.';
+    'Batches that are fetched twice can add half to this.';
   return { isPending: false, text, size: known, sizeBytes: Number(sizeBytes) };
 }
 
