@@ -30,6 +30,14 @@ class FetchSizeEstimatorTest {
   }
 
   @Test
+  void severalResponses_areAveraged() {
+    estimator.observe(ByteBuffer.wrap(large));
+    estimator.observe(ByteBuffer.wrap(small));
+
+    assertThat(estimator.fetchBytes(4)).isEqualTo(fourOffsets.limit() + small.length);
+  }
+
+  @Test
   void compactedOffsets_stillLeaveRoomForABatch() {
     byte[] sparse = batch(0).record(1).lastOffsetDelta(1_000_000).build();
     estimator.observe(ByteBuffer.wrap(sparse));
