@@ -1,5 +1,6 @@
 package io.whence.source.kafka.write;
 
+import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.RetryPolicy;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -39,6 +41,8 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
    * shared state has the same prefix.
    */
   private static final String INTERNAL_PREFIX = "__";
+
+  private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final String source;
   private final TopicCatalog topics;
@@ -121,7 +125,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           topic.id());
     }
     try (KafkaWait unused = KafkaWait.begin()) {
-      requireNotRecreated(topic);
+      requireNotRecreated(topic, currentId(name).orElse(topic.id()));
       try {
         admin.delete(name, topic.id());
       } catch (UnknownTopicIdException e) {
@@ -185,6 +189,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   public List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation) {
     Set<String> verifiedTopics = new HashSet<>();
     TrimBatch batch = new TrimBatch(source, admin, retries, cancellation);
+    Deadline deadline = Deadline.in(retries.timeout(cancellation));
     List<CompletableFuture<Long>> results = new ArrayList<>();
     try (KafkaWait unused = KafkaWait.begin()) {
       for (Trim trim : trims) {
@@ -193,7 +198,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           FollowedTopic topic = requireWritable(trim.partition().topic());
           topic.partitionIdentifier(trim.partition().partition());
           if (!verifiedTopics.contains(topic.name())) {
-            requireNotRecreated(topic);
+            requireNotRecreated(topic, awaitCurrentId(topic.name(), deadline, cancellation));
             verifiedTopics.add(topic.name());
           }
           results.add(batch.add(trim));
@@ -207,23 +212,50 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
   }
 
   /**
-   * Fails if the topic was recreated. DeleteRecords identifies a topic by name, so it would
-   * otherwise apply offsets of the old topic to the new one.
+   * Returns the topic's ID in Kafka, and waits while the brokers do not know the topic. A trim must
+   * not be sent then, because the admin client would repeat it until a topic has that name again.
    */
-  private void requireNotRecreated(FollowedTopic topic) {
-    TopicId current;
+  private TopicId awaitCurrentId(String name, Deadline deadline, Cancellation cancellation) {
+    while (true) {
+      Optional<TopicId> id = currentId(name);
+      if (id.isPresent()) {
+        return id.get();
+      }
+      cancellation.check();
+      topics.require(name); // Throws once this node has seen the deletion.
+      if (deadline.isExpired()) {
+        throw WhenceException.of(
+            ErrorReason.UNKNOWN_TOPIC,
+            "cannot trim topic '" + name + "': Kafka reports that it does not exist",
+            "source",
+            source,
+            "topic",
+            name);
+      }
+      deadline.pause(RETRY_PAUSE_NANOS);
+    }
+  }
+
+  private Optional<TopicId> currentId(String name) {
     try {
-      current = admin.currentId(topic.name()).orElse(topic.id());
+      return admin.currentId(name);
     } catch (KafkaException e) {
       KafkaFault fault = KafkaFault.of(e);
       throw WhenceException.of(
           fault.reason(),
-          "cannot describe topic '" + topic.name() + "': " + fault.message(),
+          "cannot describe topic '" + name + "': " + fault.message(),
           "source",
           source,
           "topic",
-          topic.name());
+          name);
     }
+  }
+
+  /**
+   * Fails if the topic was recreated. DeleteRecords identifies a topic by name, so it would
+   * otherwise apply offsets of the old topic to the new one.
+   */
+  private static void requireNotRecreated(FollowedTopic topic, TopicId current) {
     if (!current.equals(topic.id())) {
       throw WhenceException.of(
           ErrorReason.STALE_TOPIC,

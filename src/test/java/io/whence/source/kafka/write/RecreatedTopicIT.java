@@ -1,0 +1,192 @@
+package io.whence.source.kafka.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.RetryPolicy;
+import io.whence.kafka.TopicIds;
+import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.protocol.produce.BatchProducer;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.SourceWriter;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests trims and deletions while a node still serves a topic that was deleted in Kafka. A running
+ * node can notice that at any moment, so these tests use a catalog that never refreshes.
+ */
+@Tag(Tags.SLOW)
+class RecreatedTopicIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static KafkaBroker broker;
+  private static Admin admin;
+  private static ReconnectingAdmin writerAdmin;
+
+  @BeforeAll
+  static void start() {
+    broker = KafkaBroker.start(Map.of());
+    admin = broker.admin();
+    writerAdmin = ReconnectingAdmin.create(RecreatedTopicIT::settings, TIMEOUT);
+  }
+
+  @AfterAll
+  static void stop() {
+    writerAdmin.close();
+    admin.close();
+    broker.close();
+  }
+
+  @Test
+  void recreatedTopic_rejectsTrimAndDeletion_andKeepsItsRecords() throws Exception {
+    StaleCatalog catalog = new StaleCatalog(createAndDelete("replaced"));
+    createWithOneRecord("replaced");
+    try (KafkaWriter writer = writer(catalog)) {
+      assertFails(trim(writer, "replaced"), ErrorReason.STALE_TOPIC);
+      assertThatThrownBy(() -> writer.deleteTopic("replaced", Optional.empty()))
+          .isInstanceOf(WhenceException.class)
+          .hasMessageContaining("was recreated");
+    }
+    assertThat(logStartOffset("replaced")).isZero();
+  }
+
+  @Test
+  void topicRecreatedDuringTrim_rejectsTrim_andKeepsItsRecords() throws Exception {
+    StaleCatalog catalog = new StaleCatalog(createAndDelete("returning"));
+    try (KafkaWriter writer = writer(catalog)) {
+      CompletableFuture<Long> trim =
+          CompletableFuture.supplyAsync(() -> trim(writer, "returning").join());
+      await().atMost(TIMEOUT).until(() -> catalog.lookups.get() > 1);
+      createWithOneRecord("returning");
+      assertFails(trim, ErrorReason.STALE_TOPIC);
+    }
+    assertThat(logStartOffset("returning")).isZero();
+  }
+
+  @Test
+  void deletedTopic_failsTrimOnceNodeSeesDeletion() throws Exception {
+    StaleCatalog catalog = new StaleCatalog(createAndDelete("gone"));
+    try (KafkaWriter writer = writer(catalog)) {
+      CompletableFuture<Long> trim =
+          CompletableFuture.supplyAsync(() -> trim(writer, "gone").join());
+      await().atMost(TIMEOUT).until(() -> catalog.lookups.get() > 0);
+      catalog.deletionSeen = true;
+      assertFails(trim, ErrorReason.UNKNOWN_TOPIC);
+    }
+  }
+
+  private static void assertFails(CompletableFuture<Long> trim, ErrorReason reason) {
+    assertThatThrownBy(trim::join)
+        .cause()
+        .isInstanceOfSatisfying(
+            WhenceException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  private static CompletableFuture<Long> trim(KafkaWriter writer, String topic) {
+    var trim = new SourceWriter.Trim(new TopicPartition(topic, 0), 1);
+    return writer.trim(List.of(trim), Cancellation.NONE).get(0);
+  }
+
+  private static KafkaWriter writer(TopicCatalog catalog) {
+    return new KafkaWriter(
+        "test",
+        catalog,
+        writerAdmin,
+        new BatchProducer("test", new ClientFactory(settings()), TIMEOUT, Thread::new),
+        new RetryPolicy(TIMEOUT),
+        InstantSource.system());
+  }
+
+  private static FollowedTopic createAndDelete(String topic) throws Exception {
+    TopicId id = TopicIds.of(topic, KafkaTopics.create(admin, topic, 1));
+    admin.deleteTopics(List.of(topic)).all().get();
+    await().atMost(TIMEOUT).until(() -> !admin.listTopics().names().get().contains(topic));
+    return new FollowedTopic("test", topic, id, 1, List.of());
+  }
+
+  private static void createWithOneRecord(String topic) throws Exception {
+    KafkaTopics.create(admin, topic, 1);
+    try (var producer =
+        KafkaProducers.create(settings(), new StringSerializer(), new StringSerializer())) {
+      producer.send(new ProducerRecord<>(topic, "new")).get();
+    }
+  }
+
+  private static long logStartOffset(String topic) throws Exception {
+    var partition = new org.apache.kafka.common.TopicPartition(topic, 0);
+    return admin
+        .listOffsets(Map.of(partition, OffsetSpec.earliest()))
+        .partitionResult(partition)
+        .get()
+        .offset();
+  }
+
+  private static Map<String, Object> settings() {
+    return Map.of("bootstrap.servers", broker.bootstrapServers());
+  }
+
+  /** Serves one topic until the test sets {@link #deletionSeen}. */
+  private static final class StaleCatalog implements TopicCatalog {
+    private final FollowedTopic topic;
+    private final AtomicInteger lookups = new AtomicInteger();
+    private volatile boolean deletionSeen;
+
+    StaleCatalog(FollowedTopic topic) {
+      this.topic = topic;
+    }
+
+    @Override
+    public Optional<FollowedTopic> find(String name) {
+      return Optional.of(topic);
+    }
+
+    @Override
+    public FollowedTopic require(String name) {
+      if (deletionSeen) {
+        throw topic.topicDeletedError();
+      }
+      lookups.incrementAndGet();
+      return topic;
+    }
+
+    @Override
+    public Optional<String> exclusionCause(String name) {
+      return Optional.empty();
+    }
+
+    @Override
+    public void created(String name, TopicId id, int partitionCount) {
+      throw new AssertionError("unexpected creation of " + name);
+    }
+
+    @Override
+    public void deleted(String name, TopicId id) {
+      throw new AssertionError("unexpected deletion of " + name);
+    }
+  }
+}
