@@ -180,15 +180,23 @@ class KafkaWritesIT {
         .contains("NOT_AUTHORIZED", "DELETE ACL");
   }
 
+  /** {@code RecreatedTopicIT} covers the time before the node notices such changes. */
   @Test
-  void topicRecreatedDirectlyInKafka_trimLogAndDeleteTopicAreRejected() throws Exception {
-    calls.ok("CreateTopic", "topic: 'replaced'");
+  void topicReplacedDirectlyInKafka_requestsForOldTopicAreRejected() throws Exception {
+    String oldId =
+        node.logs()
+            .createTopic(CreateTopicRequest.newBuilder().setTopic("replaced").build())
+            .getTopic()
+            .getTopicId();
     admin.deleteTopics(List.of("replaced")).all().get();
     Nodes.await("the deletion").until(() -> !admin.listTopics().names().get().contains("replaced"));
-    KafkaTopics.create(admin, "replaced", 1);
     assertThat(calls.call("TrimLog", "entries {topic: 'replaced' before_offset: 0}"))
-        .contains("STALE_TOPIC");
-    assertThat(calls.call("DeleteTopic", "topic: 'replaced'")).contains("was recreated");
+        .contains("UNKNOWN_TOPIC");
+    Uuid newId = KafkaTopics.create(admin, "replaced", 1);
+    Nodes.await("the new topic is served")
+        .until(() -> calls.call("DescribeTopic", "topic: 'replaced'").contains(newId.toString()));
+    assertThat(calls.call("DeleteTopic", "topic: 'replaced' topic_id: '" + oldId + "'"))
+        .contains("may have been recreated");
   }
 
   @Test
