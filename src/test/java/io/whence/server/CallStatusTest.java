@@ -50,6 +50,9 @@ class CallStatusTest {
   private static final byte[] OVERSIZED = new byte[5 << 20];
   private static final Duration SHORT = Duration.ofMillis(500);
 
+  /** How much later than the client the server may start its timer; see {@code GrpcTimeout}. */
+  private static final Duration TOLERANCE = SHORT.dividedBy(10);
+
   @Inject GrpcServerHandle server;
   @Inject MeterRegistry registry;
 
@@ -90,18 +93,33 @@ class CallStatusTest {
   @MethodSource("methods")
   void expiredAndCancelledCalls_areCountedWithStatusThatClientReceived(
       MethodDescriptor<?, ?> method) {
-    Map<String, Long> before = counts(method);
-    Call expired = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(SHORT));
-    flushConnection();
-    assertThat(expired.status()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-    requireCounted(method, before, expired.status());
+    await(() -> expireAndAssertCounted(method));
 
-    before = counts(method);
+    Map<String, Long> before = counts(method);
     Call cancelled = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
     flushConnection();
     cancelled.call.cancel("cancelled by the test", null);
     assertThat(cancelled.status()).isEqualTo(Status.Code.CANCELLED);
     requireCounted(method, before, cancelled.status());
+  }
+
+  /**
+   * Lets a call expire and asserts that the metric counted it. Returns false, without a check, if
+   * the server may have received the call too late to distinguish its expiry from a cancellation.
+   */
+  private boolean expireAndAssertCounted(MethodDescriptor<?, ?> method) {
+    Map<String, Long> before = counts(method);
+    long startNanos = System.nanoTime();
+    Call expired = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(SHORT));
+    flushConnection();
+    if (System.nanoTime() - startNanos > TOLERANCE.toNanos()) {
+      expired.call.cancel("sent too late", null);
+      flushConnection(); // The server counts the call before the next attempt starts.
+      return false;
+    }
+    assertThat(expired.status()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    requireCounted(method, before, expired.status());
+    return true;
   }
 
   /**
