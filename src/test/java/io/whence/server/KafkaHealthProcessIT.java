@@ -81,7 +81,8 @@ class KafkaHealthProcessIT {
         "jdk.net.hosts.file=" + hosts,
         "sun.net.inetaddr.negative.ttl=0",
         "whence.kafka.prod.bootstrap=" + broker.bootstrapServers().replace("127.0.0.1", NAME),
-        "whence.kafka.prod.request-timeout=5s",
+        // The server would become ready with only the embedded source if the topic listing failed.
+        "whence.kafka.prod.request-timeout=2m",
         "whence.kafka.prod.max-staleness=10s",
         "whence.kafka.prod.refresh=200ms",
         "whence.shutdown.delay=10s");
