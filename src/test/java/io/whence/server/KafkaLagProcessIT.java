@@ -98,7 +98,7 @@ class KafkaLagProcessIT {
     createDescribeOnlyTopic();
     data = Directories.temporary("whence-lag");
     server =
-        ServerProcess.startUnready(
+        ServerProcess.start(
             data.resolve("own"),
             "whence.embedded.enabled=false",
             "whence.kafka.full.bootstrap=" + broker.bootstrapServers(),
