@@ -161,7 +161,7 @@ class TopicChangesIT {
   @Test
   void listTopicsWithRefresh_includesNewTopicsAndPartitions() {
     KafkaTopics.create(admin, "listed", 1);
-    calls.ok("DescribeTopic", "source: 'earliest' topic: 'listed'");
+    awaitDiscovered("listed");
     KafkaTopics.grow(admin, "listed", 7);
     KafkaTopics.create(admin, "listed-new", 1);
 
@@ -194,7 +194,7 @@ class TopicChangesIT {
   @Test
   void watchOnWholeTopic_reportsPartitionsAddedDuringTheWatch() {
     KafkaTopics.create(admin, "watched", 1);
-    calls.ok("DescribeTopic", "source: 'earliest' topic: 'watched'");
+    awaitDiscovered("watched");
     String request =
         "source: 'earliest' queries {topic: 'watched' time {epoch_ms: %d}}".formatted(TARGET_MS);
     TextCalls.Open watch =
@@ -252,6 +252,12 @@ class TopicChangesIT {
     String columnar = "source: 'earliest' columnar: true " + requests.get("ResolveTimestamp");
     assertThat(calls.ok("ResolveTimestamp", columnar.formatted("compacted")))
         .contains("compaction_check_age_ms");
+  }
+
+  /** DescribeTopic waits only one second for a new topic's metadata and replicas. */
+  private static void awaitDiscovered(String topic) {
+    String request = "source: 'earliest' topic: '%s'".formatted(topic);
+    await().atMost(LIMIT).untilAsserted(() -> calls.ok("DescribeTopic", request));
   }
 
   private static String window(String source, String topic) {
