@@ -165,6 +165,8 @@ class KafkaRecordReaderIT {
       admin.deleteTopics(List.of("recreated")).all().get();
       await().atMost(LIMIT).until(KafkaRecordReaderIT::tryRecreate);
       produce("recreated", 12);
+      // A metadata check between the two changes leaves the topic unknown until the next check.
+      await().atMost(LIMIT).pollDelay(Duration.ZERO).until(() -> !isUnknown(rig, "recreated"));
 
       assertReason(
           ErrorReason.STALE_TOPIC,
@@ -194,6 +196,15 @@ class KafkaRecordReaderIT {
       return true;
     } catch (IllegalStateException e) {
       return false; // Still being deleted.
+    }
+  }
+
+  private static boolean isUnknown(KafkaSourceRig rig, String topic) {
+    try {
+      rig.source().topic(topic);
+      return false;
+    } catch (WhenceException e) {
+      return e.reason() == ErrorReason.UNKNOWN_TOPIC;
     }
   }
 
