@@ -174,9 +174,12 @@ class KafkaSourceIT {
       throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
-      traffic.burst();
+      // A burst can miss the partition, and a read at the end of an empty log succeeds.
+      do {
+        traffic.burst();
+        checkAll();
+      } while (endOffsetOf(rig.source().snapshot(partition)) == 0);
     }
-    checkAll();
     org.apache.kafka.common.TopicPartition trimmed =
         new org.apache.kafka.common.TopicPartition("orders", 0);
     admin.deleteRecords(Map.of(trimmed, RecordsToDelete.beforeOffset(-1))).all().get();
