@@ -2,7 +2,6 @@ package io.whence.cli.options;
 
 import grpc.health.v1.HealthGrpc;
 import io.grpc.Channel;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.whence.cli.output.CallFailedException;
@@ -85,8 +84,12 @@ public final class Client implements AutoCloseable {
     if (!transport.serverName().isEmpty()) {
       channel.overrideAuthority(transport.serverName());
     }
-    ManagedChannel managedChannel = channel.build();
-    return new Client(server, timeout, managedChannel, managedChannel::shutdownNow);
+    return open(server, timeout, channel);
+  }
+
+  static Client open(String server, Duration timeout, OkHttpChannelBuilder builder) {
+    ReconnectingChannel channel = new ReconnectingChannel(builder);
+    return new Client(server, timeout, channel, channel::close);
   }
 
   /**

@@ -1,0 +1,125 @@
+package io.whence.cli.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Status;
+import io.grpc.okhttp.OkHttpChannelBuilder;
+import io.whence.cli.CommandFixture;
+import io.whence.cli.output.CallFailedException;
+import io.whence.v1.AppendRequest;
+import io.whence.v1.AppendResponse;
+import io.whence.v1.WatchTimestampRequest;
+import io.whence.v1.WatchTimestampResponse;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class ReconnectingChannelTest extends CommandFixture {
+  private static final String SLOW_START = "Timed out waiting for second handshake thread";
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final AppendRequest APPEND = AppendRequest.newBuilder().setSource("s").build();
+
+  private final AtomicInteger stalls = new AtomicInteger();
+
+  @Test
+  void slowStart_writeReachesTheServerOnce() {
+    server.answer(AppendResponse.getDefaultInstance());
+
+    try (Client client = openWithStalls(1)) {
+      assertThat(append(client)).isEqualTo(AppendResponse.getDefaultInstance());
+    }
+
+    assertThat(stalls).hasValue(1);
+    assertThat(server.requests(Object.class)).containsExactly(APPEND);
+  }
+
+  @Test
+  void slowStart_streamDeliversEveryResponse() {
+    var event = WatchTimestampResponse.newBuilder();
+    server.answer(event.setServerTimeMs(1).build()).answer(event.setServerTimeMs(2).build());
+    List<Long> times = new ArrayList<>();
+
+    try (Client client = openWithStalls(1)) {
+      client.watch(
+          WatchTimestampRequest.getDefaultInstance(),
+          TIMEOUT,
+          response -> times.add(response.getServerTimeMs()));
+    }
+
+    assertThat(stalls).hasValue(1);
+    assertThat(times).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void secondSlowStart_failsTheCall() {
+    try (Client client = openWithStalls(Integer.MAX_VALUE)) {
+      assertThat(appendFailure(client).getDescription()).startsWith(SLOW_START);
+    }
+
+    assertThat(server.requests(Object.class)).isEmpty();
+  }
+
+  @Test
+  void slowStartWithoutAServer_reportsTheRefusedConnection() {
+    try (Client client = openWithStalls(1)) {
+      server.close();
+
+      assertThat(appendFailure(client).getCause()).isInstanceOf(ConnectException.class);
+    }
+  }
+
+  @Test
+  void sameStatusFromTheServer_isNotRepeated() {
+    server.fail(Status.UNAVAILABLE.withDescription(SLOW_START).asRuntimeException());
+    server.answer(AppendResponse.getDefaultInstance());
+
+    try (Client client = openWithStalls(0)) {
+      assertThat(appendFailure(client).getDescription()).isEqualTo(SLOW_START);
+    }
+
+    assertThat(server.requests(Object.class)).hasSize(1);
+  }
+
+  private static AppendResponse append(Client client) {
+    return client.log(log -> log.append(APPEND));
+  }
+
+  private static Status appendFailure(Client client) {
+    return catchThrowableOfType(CallFailedException.class, () -> append(client))
+        .failure()
+        .getStatus();
+  }
+
+  /**
+   * Opens a client whose first connections start too slowly. Running the transport's second
+   * handshake task inline holds the thread that must release the first one, until that task's wait
+   * has timed out.
+   */
+  private Client openWithStalls(int count) {
+    Executor executor =
+        task -> {
+          if (isSecondHandshakeTask(task) && stalls.get() < count) {
+            stalls.incrementAndGet();
+            task.run();
+          } else {
+            new Thread(task).start();
+          }
+        };
+    return Client.open(
+        server.address(),
+        TIMEOUT,
+        OkHttpChannelBuilder.forTarget(server.address(), InsecureChannelCredentials.create())
+            .transportExecutor(executor));
+  }
+
+  /** The transport's other tasks come through a serializing executor, or are named classes. */
+  private static boolean isSecondHandshakeTask(Runnable task) {
+    return task.getClass().isAnonymousClass();
+  }
+}
