@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
  */
 @Tag(Tags.SLOW)
 class RollingUpgradeIT {
-  private static final int PARTITIONS = 8;
+  /** Placement depends on the random topic ID, and each node must get at least one partition. */
+  private static final int PARTITIONS = 24;
+
   private static final int FORWARDED_GROUPS = 8;
   private static final String COMMIT =
       "group: '%s' request_id: 'r%d' entries {topic: 'events' next_offset: %<d}";
