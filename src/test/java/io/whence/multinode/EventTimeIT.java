@@ -29,6 +29,7 @@ import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WindowAnswer;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -191,7 +192,7 @@ class EventTimeIT {
 
   @Test
   @Order(2)
-  void eventTimeIndex_countsRecordsWithoutEventTimeAndStoresNoRecordValues() throws IOException {
+  void eventTimeIndex_countsRecordsWithoutEventTimeAndStoresNoRecordValues() {
     awaitIndexed(json);
     var request = DescribeTopicRequest.newBuilder().setSource(EVENTS).setTopic(json.name).build();
     var response = nodes.get(0).logs().describeTopic(request);
@@ -464,8 +465,19 @@ class EventTimeIT {
     assertThat(markerFiles.get(1)).exists();
   }
 
-  /** Returns the event-time segment files of a topic on both nodes. */
-  private static List<Path> segments(String topic) throws IOException {
+  /**
+   * Returns the event-time segment files of a topic on both nodes. The node that joins first opens
+   * every partition, so this waits until it has deleted the replicas that it handed over.
+   */
+  private static List<Path> segments(String topic) {
+    return Nodes.await("each partition of " + topic + " has one replica")
+        .ignoreException(UncheckedIOException.class)
+        .until(
+            () -> listSegments(topic),
+            files -> files.stream().map(Path::getParent).distinct().count() == PARTITIONS);
+  }
+
+  private static List<Path> listSegments(String topic) throws IOException {
     List<Path> found = new ArrayList<>();
     for (Node node : nodes.all()) {
       try (Stream<Path> files = Files.walk(node.replicaDirectory().getParent())) {
