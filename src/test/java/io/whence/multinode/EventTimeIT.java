@@ -411,6 +411,9 @@ class EventTimeIT {
   @Test
   @Order(9)
   void schemaRegistryOutageAndNodeKill_pauseIndexingAndLoseNoEventTimes() {
+    // Placement depends on the random topic ID, so a given node may have no Avro partition.
+    Path segment = segments(avro.name).get(0);
+    Node host = nodes.get(segment.startsWith(nodes.get(0).replicaDirectory().getParent()) ? 0 : 1);
     registry.failure = 503;
     useSchema(9_002);
     avro.write(400);
@@ -425,13 +428,13 @@ class EventTimeIT {
                             error.getReason() == ErrorReason.ERROR_REASON_REGISTRY_UNAVAILABLE));
     assertEventTime(json, JSON_SPEC, 0);
 
-    nodes.get(0).process().kill();
-    nodes.get(0).restart();
+    host.process().kill();
+    host.restart();
     Nodes.await("the restarted node explains why it has no result")
         .ignoreExceptions()
         .untilAsserted(
             () ->
-                assertThat(errors(nodes.get(0), avro))
+                assertThat(errors(host, avro))
                     .allMatch(error -> error.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED)
                     .anyMatch(error -> error.getMessage().contains("cannot search by event time")));
 
