@@ -103,7 +103,8 @@ class EventTimeIT {
       Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
       for (int p = 0; p < PARTITIONS; p++) {
         // The group's time lag is known only if every next unread record has an event time.
-        long offset = topic.skipRecordsWithoutEventTime(p, random.nextInt(250));
+        // The offset stays well below the log end of 250, whose record is not known yet.
+        long offset = topic.skipRecordsWithoutEventTime(p, random.nextInt(200));
         offsets.put(new TopicPartition(topic.name, p), new OffsetAndMetadata(offset));
       }
       admin.alterConsumerGroupOffsets(topic.name, offsets).all().get();
