@@ -60,7 +60,7 @@ class GuardedCommitsIT {
   private static final int SWAPS = 200;
 
   /** The approximate duration of one compare-and-set commit. */
-  private static final int MAX_DELAY_NANOS = 15_000_000;
+  private static final int INITIAL_MAX_DELAY_NANOS = 15_000_000;
 
   private static final TopicPartition P0 = new TopicPartition(TOPIC, 0);
 
@@ -150,7 +150,8 @@ class GuardedCommitsIT {
 
   /**
    * Another application makes a plain commit at a random time during each compare-and-set. The
-   * offsets topic shows the resulting order.
+   * offsets topic shows the resulting order. The range of delays adapts to the machine's speed, so
+   * that each side wins about half of the races.
    */
   @Test
   void compareAndSetRacingWithUnconditionalCommits_replacesOnlyTheExpectedOffset()
@@ -163,19 +164,22 @@ class GuardedCommitsIT {
 
     List<long[]> swapped = new ArrayList<>();
     int rejected = 0;
+    long maxDelayNanos = INITIAL_MAX_DELAY_NANOS;
     for (int i = 0; i < SWAPS; i++) {
       long now = committed(offsets, "swaps", 0);
       Future<?> application =
-          commitFromOtherApplication(1_000_000 + i, random.nextInt(MAX_DELAY_NANOS));
+          commitFromOtherApplication(1_000_000 + i, random.nextLong(maxDelayNanos));
       long next = 2_000_000 + i;
       CommitResult result =
           commit(offsets, request("swaps", swap(0, new Expected.Offset(now), next))).get(0);
       application.get(30, SECONDS);
       if (result.outcome() == CommitOutcome.COMMITTED) {
         swapped.add(new long[] {now, next});
+        maxDelayNanos -= maxDelayNanos / 10;
       } else {
         assertThat(result.failure().orElseThrow().reason()).isEqualTo(ErrorReason.CONFLICT);
         rejected++;
+        maxDelayNanos += maxDelayNanos / 10;
       }
     }
 
