@@ -114,10 +114,16 @@ class ProxyProcessIT {
       ResolverServiceGrpc.ResolverServiceStub stub =
           ResolverServiceGrpc.newStub(client.channel)
               .withInterceptors(Client.serverOnlyDeadline("3S"));
-      OpenWatch watch = OpenWatch.start(stub, topic(client), T + 50);
+      String topic = topic(client);
+      StatusRuntimeException failure =
+          Client.expire(
+              () -> {
+                OpenWatch watch = OpenWatch.start(stub, topic, T + 50);
+                assertThat(watch.next().hasStarted()).isTrue();
+                return watch.failure();
+              });
 
-      assertThat(watch.next().hasStarted()).isTrue();
-      assertThat(Client.reason(watch.failure())).isEqualTo("DEADLINE_EXCEEDED");
+      assertThat(Client.reason(failure)).isEqualTo("DEADLINE_EXCEEDED");
     }
   }
 

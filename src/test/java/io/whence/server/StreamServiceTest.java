@@ -67,13 +67,17 @@ class StreamServiceTest {
 
   @Test
   void streamDeadline_isEnforcedByTheServer() throws Exception {
-    Stream stream = new Stream("2S");
-    stream.call.request(2);
-    stream.send(message(1, request(TOPIC)));
-    assertThat(stream.next().getTag()).isEqualTo(1);
+    var failure =
+        Client.expire(
+            () -> {
+              Stream stream = new Stream("2S");
+              stream.call.request(2);
+              stream.send(message(1, request(TOPIC)));
+              assertThat(stream.next().getTag()).isEqualTo(1);
+              return stream.status.get(20, TimeUnit.SECONDS).asRuntimeException();
+            });
 
-    assertThat(stream.status.get(20, TimeUnit.SECONDS).getCode())
-        .isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
     await(() -> streams.openCount() == 0);
   }
 

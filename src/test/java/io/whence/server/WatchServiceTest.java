@@ -124,15 +124,16 @@ class WatchServiceTest {
   }
 
   @Test
-  void watchDeadline_isEnforcedByTheServer() {
-    Iterator<WatchTimestampResponse> events =
-        client
-            .resolver
-            .withInterceptors(Client.serverOnlyDeadline("2S"))
-            .watchTimestamp(request(T));
+  void watchDeadline_isEnforcedByTheServer() throws Exception {
+    var resolver = client.resolver.withInterceptors(Client.serverOnlyDeadline("2S"));
 
     StatusRuntimeException failure =
-        Client.failure(() -> events.forEachRemaining(event -> assertThat(event).isNotNull()));
+        Client.expire(
+            () -> {
+              Iterator<WatchTimestampResponse> events = resolver.watchTimestamp(request(T));
+              return Client.failure(
+                  () -> events.forEachRemaining(event -> assertThat(event).isNotNull()));
+            });
 
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
     assertThat(Client.reason(failure)).isEqualTo("DEADLINE_EXCEEDED");
