@@ -50,6 +50,7 @@ export async function signInTests(t, server, browser, issuer) {
     assert.ok((await renewal).ok());
     await tab.hasColumn(4, [10, 10, 10, 10]);
 
+    await hasAccount(page, 'Zoë');
     await page.getByTitle('Account').click();
     assert.match(await page.getByRole('dialog').innerText(), /Signed in as oidc:user-1/);
     await tab.click('Sign out');
