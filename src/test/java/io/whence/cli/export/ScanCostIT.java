@@ -44,7 +44,9 @@ class ScanCostIT {
 
   @BeforeAll
   static void start() throws IOException {
-    firstWindowOffset = 5_000 + Seeds.random(ScanCostIT.class).nextInt(2_000);
+    // A full export downloads about 5 MB more than the records after the window start. With an
+    // earlier start, that can exceed the size of the topic.
+    firstWindowOffset = 6_000 + Seeds.random(ScanCostIT.class).nextInt(1_000);
     minutesLateOffset = firstWindowOffset + WINDOW_RECORDS + 400;
     hoursLateOffset = firstWindowOffset + 20_000;
     link = new SlowLink();
