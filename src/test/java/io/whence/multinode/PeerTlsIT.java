@@ -96,7 +96,9 @@ class PeerTlsIT {
             .collect(Collectors.joining()));
 
     assertThat(watch.finish()).contains("reached_count: 24", "ORIGIN_PEER");
-    assertThat(second.ok("ResolveTimestamp", lookup)).contains("ORIGIN_PEER");
+    // A node queries the broker instead while its peer responds slowly.
+    Nodes.await("a lookup is forwarded")
+        .until(() -> second.ok("ResolveTimestamp", lookup).contains("ORIGIN_PEER"));
     assertThat(first.ok("ResolveTimestamp", lookup))
         .contains("ORIGIN_BROKER")
         .doesNotContain("AFTER_END");
