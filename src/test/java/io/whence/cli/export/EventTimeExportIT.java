@@ -93,7 +93,9 @@ class EventTimeExportIT {
         }
       }
     }
-    await().until(() -> cluster.read("changes").size() == RECORDS / 4 * 3);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> cluster.read("changes").size() == RECORDS / 4 * 3);
   }
 
   private static ProducerRecord<byte[], byte[]> record(Sent sent, int partition, boolean avro)

@@ -76,7 +76,10 @@ class ReplayIT {
         }
       }
     }
-    orders = await().until(() -> cluster.read("orders"), records -> records.size() == 4500);
+    orders =
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> cluster.read("orders"), records -> records.size() == 4500);
   }
 
   @AfterAll

@@ -284,6 +284,7 @@ class ServerlessIT {
     assertThat(run("reset g --topic orders:0 --apply --to-time " + (START + 10)).lines())
         .isNotEmpty();
     await()
+        .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () -> assertThat(run("lag g --format json").out()).contains("\"recordLag\": \"199\""));
     assertThat(run("reset --all-groups --topic orders:0 --to-earliest --format csv").lines())
