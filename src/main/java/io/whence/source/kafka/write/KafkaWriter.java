@@ -198,7 +198,14 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           FollowedTopic topic = requireWritable(trim.partition().topic());
           topic.partitionIdentifier(trim.partition().partition());
           if (!verifiedTopics.contains(topic.name())) {
-            requireNotRecreated(topic, awaitCurrentId(topic.name(), deadline, cancellation));
+            TopicId current = currentId(topic.name()).orElse(null);
+            if (current == null) {
+              // The checks of the other topics would be outdated after the wait.
+              batch.flush();
+              verifiedTopics.clear();
+              current = awaitCurrentId(topic.name(), deadline, cancellation);
+            }
+            requireNotRecreated(topic, current);
             verifiedTopics.add(topic.name());
           }
           results.add(batch.add(trim));

@@ -97,6 +97,21 @@ class RecreatedTopicIT {
       await().atMost(TIMEOUT).until(() -> catalog.lookups.get() > 0);
       catalog.deletionSeen = true;
       assertFails(trim, ErrorReason.UNKNOWN_TOPIC);
+      assertThatThrownBy(trim::join).hasMessageContaining("was deleted");
+    }
+  }
+
+  @Test
+  void deletedTopicInBatch_doesNotDelayTrimsThatWereAlreadyChecked() throws Exception {
+    StaleCatalog catalog =
+        new StaleCatalog(createWithOneRecord("checked"), createAndDelete("missing"));
+    try (KafkaWriter writer = writer(catalog)) {
+      var trims = List.of(trimOf("checked"), trimOf("missing"));
+      var results = CompletableFuture.supplyAsync(() -> writer.trim(trims, Cancellation.NONE));
+      await().atMost(TIMEOUT).until(() -> catalog.lookups.get() > trims.size());
+      assertThat(logStartOffset("checked")).isOne();
+      catalog.deletionSeen = true;
+      assertFails(results.join().get(1), ErrorReason.UNKNOWN_TOPIC);
     }
   }
 
@@ -108,8 +123,11 @@ class RecreatedTopicIT {
   }
 
   private static CompletableFuture<Long> trim(KafkaWriter writer, String topic) {
-    var trim = new SourceWriter.Trim(new TopicPartition(topic, 0), 1);
-    return writer.trim(List.of(trim), Cancellation.NONE).get(0);
+    return writer.trim(List.of(trimOf(topic)), Cancellation.NONE).get(0);
+  }
+
+  private static SourceWriter.Trim trimOf(String topic) {
+    return new SourceWriter.Trim(new TopicPartition(topic, 0), 1);
   }
 
   private static KafkaWriter writer(TopicCatalog catalog) {
@@ -123,18 +141,24 @@ class RecreatedTopicIT {
   }
 
   private static FollowedTopic createAndDelete(String topic) throws Exception {
-    TopicId id = TopicIds.of(topic, KafkaTopics.create(admin, topic, 1));
+    FollowedTopic created = create(topic);
     admin.deleteTopics(List.of(topic)).all().get();
     await().atMost(TIMEOUT).until(() -> !admin.listTopics().names().get().contains(topic));
+    return created;
+  }
+
+  private static FollowedTopic create(String topic) {
+    TopicId id = TopicIds.of(topic, KafkaTopics.create(admin, topic, 1));
     return new FollowedTopic("test", topic, id, 1, List.of());
   }
 
-  private static void createWithOneRecord(String topic) throws Exception {
-    KafkaTopics.create(admin, topic, 1);
+  private static FollowedTopic createWithOneRecord(String topic) throws Exception {
+    FollowedTopic created = create(topic);
     try (var producer =
         KafkaProducers.create(settings(), new StringSerializer(), new StringSerializer())) {
       producer.send(new ProducerRecord<>(topic, "new")).get();
     }
+    return created;
   }
 
   private static long logStartOffset(String topic) throws Exception {
@@ -150,23 +174,24 @@ class RecreatedTopicIT {
     return Map.of("bootstrap.servers", broker.bootstrapServers());
   }
 
-  /** Serves one topic until the test sets {@link #deletionSeen}. */
+  /** Serves its topics until the test sets {@link #deletionSeen}. */
   private static final class StaleCatalog implements TopicCatalog {
-    private final FollowedTopic topic;
+    private final List<FollowedTopic> topics;
     private final AtomicInteger lookups = new AtomicInteger();
     private volatile boolean deletionSeen;
 
-    StaleCatalog(FollowedTopic topic) {
-      this.topic = topic;
+    StaleCatalog(FollowedTopic... topics) {
+      this.topics = List.of(topics);
     }
 
     @Override
     public Optional<FollowedTopic> find(String name) {
-      return Optional.of(topic);
+      return topics.stream().filter(topic -> topic.name().equals(name)).findAny();
     }
 
     @Override
     public FollowedTopic require(String name) {
+      FollowedTopic topic = find(name).orElseThrow();
       if (deletionSeen) {
         throw topic.topicDeletedError();
       }
