@@ -1,15 +1,18 @@
 package io.whence.cli.options;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -61,15 +64,37 @@ final class ReconnectingChannel extends Channel {
     return current;
   }
 
-  private static boolean isSlowStart(Status status) {
+  /**
+   * gRPC reports only the failure of a host's last address, so a socket error at {@code ::1} can
+   * hide a slow start at {@code 127.0.0.1}.
+   */
+  private static boolean mayBeSlowStart(Status status) {
     return status.getCode() == Status.Code.UNAVAILABLE
-        && String.valueOf(status.getDescription()).startsWith(SLOW_START);
+        && (String.valueOf(status.getDescription()).startsWith(SLOW_START)
+            || status.getCause() instanceof SocketException);
+  }
+
+  /** Records whether a call reached an open connection, after which it may have been sent. */
+  private static final class SendDetector extends ClientStreamTracer.Factory {
+    private volatile boolean connected;
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(
+        ClientStreamTracer.StreamInfo info, Metadata headers) {
+      return new ClientStreamTracer() {
+        @Override
+        public void streamCreated(Attributes transport, Metadata streamHeaders) {
+          connected = true;
+        }
+      };
+    }
   }
 
   private final class RepeatableCall<Q, R> extends ClientCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final CallOptions options;
     private final ManagedChannel firstChannel = current;
+    private final SendDetector sendDetector = new SendDetector();
 
     @GuardedBy("this")
     private ClientCall<Q, R> attempt;
@@ -81,7 +106,7 @@ final class ReconnectingChannel extends Channel {
     RepeatableCall(MethodDescriptor<Q, R> method, CallOptions options) {
       this.method = method;
       this.options = options;
-      attempt = firstChannel.newCall(method, options);
+      attempt = firstChannel.newCall(method, options.withStreamTracerFactory(sendDetector));
     }
 
     @Override
@@ -93,16 +118,13 @@ final class ReconnectingChannel extends Channel {
           new SimpleForwardingClientCallListener<>(listener) {
             @Override
             public void onHeaders(Metadata responseHeaders) {
-              preventRepeat();
+              preventRepeat(); // Releases the recorded requests.
               super.onHeaders(responseHeaders);
             }
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-              // A status from the server comes with trailers.
-              if (!isSlowStart(status)
-                  || !trailers.keys().isEmpty()
-                  || !repeat(listener, headers)) {
+              if (sendDetector.connected || !mayBeSlowStart(status) || !repeat(listener, headers)) {
                 super.onClose(status, trailers);
               }
             }

@@ -3,16 +3,23 @@ package io.whence.cli.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.common.net.HostAndPort;
+import io.grpc.Attributes;
+import io.grpc.EquivalentAddressGroup;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.whence.cli.CommandFixture;
 import io.whence.cli.output.CallFailedException;
+import io.whence.testkit.FreePorts;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +64,27 @@ class ReconnectingChannelTest extends CommandFixture {
   }
 
   @Test
+  void slowStartAtOneAddressAndRefusalAtTheNext_writeReachesTheServerOnce() {
+    server.answer(AppendResponse.getDefaultInstance());
+    int port = HostAndPort.fromString(server.address()).getPort();
+    var addresses =
+        new EquivalentAddressGroup(
+            List.of(
+                new InetSocketAddress("127.0.0.1", port),
+                new InetSocketAddress("127.0.0.1", FreePorts.next())));
+    var builder =
+        OkHttpChannelBuilder.forTarget(server.address(), InsecureChannelCredentials.create());
+    resolveTo(builder, addresses);
+
+    try (Client client = openWithStalls(1, builder)) {
+      assertThat(append(client)).isEqualTo(AppendResponse.getDefaultInstance());
+    }
+
+    assertThat(stalls).hasValue(1);
+    assertThat(server.requests(Object.class)).containsExactly(APPEND);
+  }
+
+  @Test
   void secondSlowStart_failsTheCall() {
     try (Client client = openWithStalls(Integer.MAX_VALUE)) {
       assertThat(appendFailure(client).getDescription()).startsWith(SLOW_START);
@@ -86,6 +114,37 @@ class ReconnectingChannelTest extends CommandFixture {
     assertThat(server.requests(Object.class)).hasSize(1);
   }
 
+  @SuppressWarnings("deprecation") // The replacement would register the resolver for the whole JVM.
+  private static void resolveTo(OkHttpChannelBuilder builder, EquivalentAddressGroup addresses) {
+    builder.nameResolverFactory(
+        new NameResolver.Factory() {
+          @Override
+          public String getDefaultScheme() {
+            return "test";
+          }
+
+          @Override
+          public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+            return new NameResolver() {
+              @Override
+              public String getServiceAuthority() {
+                return "localhost";
+              }
+
+              @Override
+              public void start(Listener listener) {
+                listener.onAddresses(List.of(addresses), Attributes.EMPTY);
+              }
+
+              @Override
+              public void shutdown() {
+                // There is nothing to release.
+              }
+            };
+          }
+        });
+  }
+
   private static AppendResponse append(Client client) {
     return client.log(log -> log.append(APPEND));
   }
@@ -96,12 +155,18 @@ class ReconnectingChannelTest extends CommandFixture {
         .getStatus();
   }
 
+  private Client openWithStalls(int count) {
+    return openWithStalls(
+        count,
+        OkHttpChannelBuilder.forTarget(server.address(), InsecureChannelCredentials.create()));
+  }
+
   /**
    * Opens a client whose first connections start too slowly. Running the transport's second
    * handshake task inline holds the thread that must release the first one, until that task's wait
    * has timed out.
    */
-  private Client openWithStalls(int count) {
+  private Client openWithStalls(int count, OkHttpChannelBuilder builder) {
     Executor executor =
         task -> {
           if (isSecondHandshakeTask(task) && stalls.get() < count) {
@@ -111,11 +176,7 @@ class ReconnectingChannelTest extends CommandFixture {
             new Thread(task).start();
           }
         };
-    return Client.open(
-        server.address(),
-        TIMEOUT,
-        OkHttpChannelBuilder.forTarget(server.address(), InsecureChannelCredentials.create())
-            .transportExecutor(executor));
+    return Client.open(server.address(), TIMEOUT, builder.transportExecutor(executor));
   }
 
   /** The transport's other tasks come through a serializing executor, or are named classes. */
