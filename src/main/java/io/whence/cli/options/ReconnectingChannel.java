@@ -19,10 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats a call once if grpc-okhttp abandoned the connection before opening its socket. The
- * library does that unless two of its threads meet within a fixed second, which a JVM that starts
- * on a busy machine can miss. Nothing has been sent by then, so writes are repeated too.
- * Thread-safe.
+ * Retries a call once if it failed before a connection was open. grpc-okhttp abandons a connection
+ * whose threads take more than a second to start (a slow start), which happens on a busy machine.
+ * Nothing has been sent by then, so writes are retried too. Thread-safe.
  */
 final class ReconnectingChannel extends Channel {
   private static final String SLOW_START = "Timed out waiting for second handshake thread";
@@ -99,7 +98,7 @@ final class ReconnectingChannel extends Channel {
     @GuardedBy("this")
     private ClientCall<Q, R> attempt;
 
-    /** What the stub has done since it started the call. Null once the call cannot be repeated. */
+    /** The operations to replay on a retry, or null once the call cannot be retried. */
     @GuardedBy("this")
     private @Nullable List<Consumer<ClientCall<Q, R>>> steps = new ArrayList<>();
 
