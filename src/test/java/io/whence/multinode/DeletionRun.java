@@ -9,9 +9,7 @@ import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.TrimmedLog;
 import io.whence.testkit.TrimmedLog.Shape;
-import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ResolveWindowRequest;
-import io.whence.v1.SourceInfo;
 import io.whence.v1.TimePoint;
 import io.whence.v1.WindowAnswer;
 import java.time.Duration;
@@ -121,16 +119,7 @@ final class DeletionRun {
 
   private void check(Node node) {
     awaitServed(node, /* isTrimmed= */ true);
-    // Each source lists its topics on its own thread, and rejects lookups until then.
-    Nodes.await("every source is ready")
-        .until(
-            () ->
-                node
-                    .logs()
-                    .listTopics(ListTopicsRequest.getDefaultInstance())
-                    .getSourcesList()
-                    .stream()
-                    .allMatch(SourceInfo::getReady));
+    node.awaitSourcesReady();
     for (String source : STARTS.keySet().stream().sorted().toList()) {
       for (int i = 0; i < logs.size() * WINDOWS_PER_PARTITION; i++) {
         TrimmedLog log = logs.get(i % logs.size());

@@ -14,10 +14,12 @@ import io.whence.testkit.TextCalls;
 import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.ListNodesRequest;
+import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.NodeDescription;
 import io.whence.v1.NodeState;
 import io.whence.v1.ResolverServiceGrpc;
+import io.whence.v1.SourceInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +103,16 @@ public final class Node implements AutoCloseable {
     earlierLogs.append(process.log());
     process.close();
     process = launch();
+  }
+
+  /** Waits for every source. Each lists its topics on its own, and rejects lookups until then. */
+  void awaitSourcesReady() {
+    Nodes.await("every source of " + id + " is ready")
+        .ignoreExceptions()
+        .until(
+            () ->
+                logs().listTopics(ListTopicsRequest.getDefaultInstance()).getSourcesList().stream()
+                    .allMatch(SourceInfo::getReady));
   }
 
   /** Waits until this node reports exactly {@code count} nodes, all serving. */

@@ -13,7 +13,6 @@ import io.whence.testkit.SlowLink;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import io.whence.v1.ListTopicsRequest;
-import io.whence.v1.SourceInfo;
 import io.whence.v1.TopicActivity;
 import io.whence.v1.TopicSummary;
 import java.io.IOException;
@@ -78,7 +77,7 @@ class OnDemandIndexIT {
         settings, "old-demand", oldBroker.bootstrapServers(), "start=on-demand", "topics=old");
     addSource(settings, "old-eager", oldBroker.bootstrapServers(), "topics=old");
     node = new Node("single", direct, List.of(), settings);
-    awaitReady();
+    node.awaitSourcesReady();
   }
 
   private static void addSource(
@@ -90,19 +89,6 @@ class OnDemandIndexIT {
     for (String setting : sourceSettings) {
       all.add(prefix + setting);
     }
-  }
-
-  private static void awaitReady() {
-    Nodes.await("the server is ready")
-        .ignoreExceptions()
-        .until(
-            () ->
-                node
-                    .logs()
-                    .listTopics(ListTopicsRequest.getDefaultInstance())
-                    .getSourcesList()
-                    .stream()
-                    .allMatch(SourceInfo::getReady));
   }
 
   @AfterAll
@@ -235,7 +221,7 @@ class OnDemandIndexIT {
 
     node.process().kill();
     node.restart();
-    awaitReady();
+    node.awaitSourcesReady();
 
     queried.awaitLocalResult(100);
     pinned.awaitLocalResult(7);
