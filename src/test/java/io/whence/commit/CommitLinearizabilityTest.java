@@ -9,6 +9,7 @@ import io.whence.commit.format.OffsetsTopic;
 import io.whence.commit.local.GroupOptions;
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class CommitLinearizabilityTest {
   private static final int SEGMENT_BYTES = 50_000;
 
   @TempDir private Path path;
-  private final long seed = Long.getLong("whence.seed", System.nanoTime());
+  private final long seed = Seeds.seed();
 
   @Test
   void concurrentCommitsToOneGroup_areLinearizable() throws Exception {
@@ -63,7 +64,6 @@ class CommitLinearizabilityTest {
   }
 
   private void check(List<String> groups, boolean flaky) throws Exception {
-    System.out.println("seed " + seed);
     Random random = new Random(seed);
     FlakyDisk disk = new FlakyDisk(random.nextLong());
     ExecutorService flusher = Executors.newFixedThreadPool(2);

@@ -7,6 +7,7 @@ import io.whence.commit.local.EmbeddedGroupOffsets;
 import io.whence.model.Cancellation;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KillHarness;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ class KillCommitsIT {
   private static final int REPLAYS = 100;
 
   @TempDir private Path directory;
-  private final Random random = new Random();
+  private final Random random = Seeds.random();
   private final Map<String, SortedMap<Integer, Long>> acknowledged = new TreeMap<>();
   private final Map<String, GroupOp> open = new HashMap<>();
 
@@ -59,9 +60,6 @@ class KillCommitsIT {
 
   @Test
   void serverKilledDuringCommits_acknowledgedCommitsSurvive() throws IOException {
-    long seed = Long.getLong("whence.seed", System.nanoTime());
-    System.out.println("seed " + seed);
-    random.setSeed(seed);
     for (int round = 0; round < ROUNDS; round++) {
       Path data = directory.resolve("data-" + round / ROUNDS_PER_DIRECTORY);
       if (round % ROUNDS_PER_DIRECTORY == 0) {

@@ -116,7 +116,7 @@ class EventTimeExtractorTest {
 
   @Test
   void extractFromCorruptJson_neverThrows() {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     byte[] valid = "{\"a\":[1,{\"t\":\"2024-03-09T02:00:00.1+01:00\"}],\"b\":2}".getBytes(UTF_8);
     EventTimeExtractor extractor = extractor("value:/a/1/t,unit=s,zone=UTC");
     int found = 0;

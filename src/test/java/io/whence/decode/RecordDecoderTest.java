@@ -191,7 +191,7 @@ class RecordDecoderTest {
 
   @Test
   void randomlyCorruptedRecords_decodeToValidJsonOrAnError() {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     FrameFuzzTarget target = new FrameFuzzTarget();
     int accepted = 0;
     for (byte[] seed : target.seeds()) {

@@ -91,7 +91,7 @@ class RecordEncoderTest {
 
   @Test
   void randomAvro_encodesToTheSameBytesUnlessAnUntaggedUnionIsAmbiguous() throws IOException {
-    RandomAvro random = new RandomAvro(Seeds.random(this));
+    RandomAvro random = new RandomAvro(Seeds.random());
     int ambiguous = 0;
     for (int i = 0; i < 1000; i++) {
       Schema type = Schema.createArray(random.schema(3));
@@ -118,7 +118,7 @@ class RecordEncoderTest {
 
   @Test
   void randomProtobuf_encodesToTheSameBytes() throws IOException {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     Descriptor type = PROTO.protobuf().message(List.of(0));
     RecordEncoder encoder = new RecordEncoder(PROTO, value(FIRST_MESSAGE));
     for (int i = 0; i < 500; i++) {

@@ -104,7 +104,7 @@ class LagForecasterTest {
 
   @Test
   void constantRates_catchUpEstimateIsWithin20Percent() {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     for (int i = 0; i < 100; i++) {
       forecaster = new LagForecaster(1);
       commitEveryMs = TICK_MS * (1 + random.nextInt(50));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
 import io.whence.testkit.ProbedSource;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,8 +21,7 @@ class SnapshotTableTest {
 
   @Test
   void get_randomPartitions_returnsSameSnapshotsAsHashMap() throws IOException {
-    long seed = System.nanoTime();
-    System.out.println("SnapshotTableTest seed " + seed);
+    long seed = Seeds.seed();
     Random random = new Random(seed);
     List<LogSnapshot> logs = new ArrayList<>();
     try (ProbedSource source = new ProbedSource(directory, 0)) {

@@ -38,16 +38,16 @@ class ChangeCampaignIT {
 
   @Test
   void lookupsDuringTopicChanges_oneNode_neverSilentlyReturnWrongResults() throws Exception {
-    new ChangeRun(broker, admin, Seeds.random(this)).run(1, RESULTS);
+    new ChangeRun(broker, admin, Seeds.random()).run(1, RESULTS);
   }
 
   @Test
   void lookupsDuringTopicChanges_threeNodes_neverSilentlyReturnWrongResults() throws Exception {
-    new ChangeRun(broker, admin, Seeds.random(this)).run(3, RESULTS);
+    new ChangeRun(broker, admin, Seeds.random()).run(3, RESULTS);
   }
 
   @Test
   void windowsAfterDeleteRecords_anyOrderOfTimestamps_warnAboutEveryLostRecord() throws Exception {
-    new DeletionRun(broker, admin, Seeds.random(this)).run();
+    new DeletionRun(broker, admin, Seeds.random()).run();
   }
 }

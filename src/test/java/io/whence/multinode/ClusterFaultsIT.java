@@ -68,7 +68,7 @@ class ClusterFaultsIT {
 
   @Test
   void randomNodeOrNetworkOrBrokerFailures_lookupsStayCorrectAndNoWriteIsLost() throws Exception {
-    new FaultRun(cluster, Seeds.random(this)).run(Duration.ofMinutes(1));
+    new FaultRun(cluster, Seeds.random()).run(Duration.ofMinutes(1));
   }
 
   private static void assertOnAllNodes(String rpc, String request, String expected) {

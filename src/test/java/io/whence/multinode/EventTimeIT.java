@@ -81,7 +81,7 @@ class EventTimeIT {
 
   @BeforeAll
   static void start() throws Exception {
-    random = Seeds.random(EventTimeIT.class);
+    random = Seeds.random();
     startedMs = System.currentTimeMillis();
     broker = KafkaBroker.start(Map.of("log.cleaner.backoff.ms", "100"));
     admin = broker.admin();

@@ -32,7 +32,7 @@ class RollingUpgradeIT {
   private static final String COMMIT =
       "group: '%s' request_id: 'r%d' entries {topic: 'events' next_offset: %<d}";
 
-  private final Random random = Seeds.random(this);
+  private final Random random = Seeds.random();
   private int groups;
 
   @Test

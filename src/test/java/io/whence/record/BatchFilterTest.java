@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -16,14 +17,13 @@ import org.junit.jupiter.api.Test;
 class BatchFilterTest {
   private static final int ROUNDS = 2_000;
 
-  private final long seed = new Random().nextLong();
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private final RandomRecords randomRecords = new RandomRecords(random);
   private final BatchFilter filter = new BatchFilter(10_000_000);
 
   @Test
   void filterRandomBatches_yieldsValidBatchesWithOnlyRetainedRecords() {
-    System.out.println("BatchFilterTest.filter seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       String description = "seed " + seed + " round " + round;
       ByteBuffer original = ByteBuffer.wrap(batch());
@@ -53,7 +53,6 @@ class BatchFilterTest {
 
   @Test
   void emptyCopy_returnsValidBatchWithNoRecordsAndOriginalOffsetRange() {
-    System.out.println("BatchFilterTest.emptied seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       String description = "seed " + seed + " round " + round;
       ByteBuffer original = ByteBuffer.wrap(batch());

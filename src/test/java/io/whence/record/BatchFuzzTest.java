@@ -3,6 +3,7 @@ package io.whence.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.whence.testkit.Seeds;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -24,8 +25,7 @@ class BatchFuzzTest {
 
   @Test
   void corruptBatches_parseOrThrowInvalidBatchException() {
-    long seed = new Random().nextLong();
-    System.out.println("BatchFuzzTest.damagedBatches seed " + seed);
+    long seed = Seeds.seed();
     int rejected =
         assertTimeoutPreemptively(
             Duration.ofMinutes(2), () -> countRejectedCorruptions(seed), () -> "seed " + seed);
@@ -35,8 +35,7 @@ class BatchFuzzTest {
 
   @Test
   void randomBytes_parseOrThrowInvalidBatchException() {
-    long seed = new Random().nextLong();
-    System.out.println("BatchFuzzTest.noise seed " + seed);
+    long seed = Seeds.seed();
     Random random = new Random(seed);
     int rejected = 0;
     for (int round = 0; round < ROUNDS; round++) {

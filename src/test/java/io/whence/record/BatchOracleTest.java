@@ -3,6 +3,7 @@ package io.whence.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.Seeds;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -20,13 +21,12 @@ import org.junit.jupiter.api.Test;
 class BatchOracleTest {
   private static final int ROUNDS = 2_500;
 
-  private final long seed = new Random().nextLong();
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private final RandomRecords randomRecords = new RandomRecords(random);
 
   @Test
   void batchesWrittenByKafka_decodeToSameRecordsAsKafka() {
-    System.out.println("BatchOracleTest.batchesWrittenByKafka seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       ByteBuffer buffer = copyToRandomBufferType(writtenByKafka(randomRecords.next(30)));
 
@@ -39,7 +39,6 @@ class BatchOracleTest {
 
   @Test
   void batchesWrittenByWhence_areValidAndDecodeIdenticallyInKafka() {
-    System.out.println("BatchOracleTest.batchesWrittenByUs seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       List<SourceRecord> records = randomRecords.next(30);
       long baseOffset = random.nextLong() >>> 2;
@@ -62,7 +61,6 @@ class BatchOracleTest {
 
   @Test
   void compactedAndTransactionalBatches_decodeToSameRecordsAsKafka() {
-    System.out.println("BatchOracleTest.compactedAndTransactional seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       ByteBuffer buffer = copyToRandomBufferType(ByteBuffer.wrap(compactedOrTransactionalBatch()));
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ class BatchStripperTest {
   private static final int ROUNDS = 3_000;
   private static final int MAX_BYTES = 1 << 20;
 
-  private final long seed = new Random().nextLong();
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private final RandomRecords randomRecords = new RandomRecords(random);
   private final BatchStripper stripper = new BatchStripper(MAX_BYTES);
@@ -32,7 +33,6 @@ class BatchStripperTest {
 
   @Test
   void strippedBatch_keepsOffsetsAndTimestampsWithoutPayload() {
-    System.out.println("BatchStripperTest.anyBatch seed " + seed);
     int stripped = 0;
     for (int round = 0; round < ROUNDS; round++) {
       if (random.nextInt(10) == 0) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.model.TimestampType;
+import io.whence.testkit.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,7 @@ class RecordBatchBuilderTest {
   @ParameterizedTest
   @EnumSource
   void randomRecords_roundTripUnchangedWithEveryCodec(CompressionCodec codec) {
-    long seed = new Random().nextLong();
-    System.out.println("RecordBatchBuilderTest seed " + seed);
+    long seed = Seeds.seed();
     List<SourceRecord> records = new RandomRecords(new Random(seed)).next(500);
     ByteBuffer batch = RecordBatchBuilder.buildWithCreateTime(records, codec, -1);
     RecordBatchBuilder.assignOffsets(batch, 1_000, 3);

@@ -212,7 +212,7 @@ class UnreadCacheTest {
 
   @Test
   void randomAppendsDeletionsAndCompaction_cachedLagMatchesBruteForceScan() {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     int counted = 0;
     for (int i = 0; i < 150; i++) {
       List<byte[]> batches =

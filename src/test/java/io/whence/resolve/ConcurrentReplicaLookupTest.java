@@ -17,6 +17,7 @@ import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -43,8 +44,7 @@ class ConcurrentReplicaLookupTest {
   @Test
   void lookupsDuringReplicationAndCompaction_returnSameResultsFromMemoryAndFiles()
       throws Exception {
-    long seed = System.nanoTime();
-    System.out.println("ConcurrentReplicaLookupTest seed " + seed);
+    long seed = Seeds.seed();
     FollowedLog log = open();
     CompletableFuture<Void> replication =
         CompletableFuture.runAsync(() -> follow(log, new Random(seed)));

@@ -15,6 +15,7 @@ import io.whence.testkit.LeaderHistory;
 import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -47,9 +48,7 @@ class FollowedFixturesTest {
   void replicaOfRealBrokerLog_allLookupResultsMatchBruteForceScan(String fixture)
       throws IOException {
     Path broker = Fixtures.unpack(fixture, directory.resolve("broker"));
-    long seed = System.nanoTime();
-    System.out.println("FollowedFixturesTest " + fixture + " seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     long queryCount = 0;
     for (Partition partition : Fixtures.load(fixture).partitions()) {
       List<byte[]> batches = batches(broker.resolve(partition.dir()), partition.highWatermark());

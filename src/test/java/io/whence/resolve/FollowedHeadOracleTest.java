@@ -30,6 +30,7 @@ import io.whence.testkit.LeaderHistory;
 import io.whence.testkit.LogEnvironments;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -43,10 +44,10 @@ import org.junit.jupiter.api.Test;
 /**
  * Compares partial replicas with a scan of their leaders' complete logs. A lookup may fail only if
  * its result could be in the <i>head</i>, the older offsets that are not replicated. Set the seed
- * with {@code -Dwhence.oracle.seed} and the number of logs with {@code -Dwhence.oracle.followed}.
+ * with {@code -Dwhence.seed} and the number of logs with {@code -Dwhence.oracle.followed}.
  */
 class FollowedHeadOracleTest {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final int LOGS = Integer.getInteger("whence.oracle.followed", 200);
   private static final int QUERIES = 60;
 

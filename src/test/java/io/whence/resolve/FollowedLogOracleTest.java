@@ -3,6 +3,7 @@ package io.whence.resolve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.Directories;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,19 +26,16 @@ class FollowedLogOracleTest {
   private final AtomicLong queryCount = new AtomicLong();
   private long baseSeed;
 
-  /**
-   * Uses a fixed seed, so every run checks the same logs. The endurance test uses a random seed.
-   */
   @Test
   @Tag(Tags.SLOW)
-  void randomReplicationWithFixedSeed_allLookupResultsMatchBruteForceScan() {
-    check(Integer.getInteger("whence.oracle.followed", 200), 8_144_995_598_278L);
-  }
+  void randomReplication_allLookupResultsMatchBruteForceScan() {
+    int logs = Integer.getInteger("whence.oracle.followed", 200);
+    baseSeed = Seeds.seed();
 
-  @Test
-  @Tag(Tags.ENDURANCE)
-  void randomReplicationWithRandomSeed_allLookupResultsMatchBruteForceScan() {
-    check(200, System.nanoTime());
+    IntStream.range(0, THREADS).parallel().forEach(thread -> followLogs(thread, logs));
+
+    assertThat(failures).isEmpty();
+    assertThat(queryCount.get()).isGreaterThan(ONLY_LOG < 0 ? 500L * logs : 0);
   }
 
   @Test
@@ -46,16 +44,6 @@ class FollowedLogOracleTest {
     follow(1420);
 
     assertThat(failures).isEmpty();
-  }
-
-  private void check(int logs, long defaultSeed) {
-    baseSeed = Long.getLong("whence.oracle.seed", defaultSeed);
-    System.out.println("FollowedLogOracleTest seed=" + baseSeed + " logs=" + logs);
-
-    IntStream.range(0, THREADS).parallel().forEach(thread -> followLogs(thread, logs));
-
-    assertThat(failures).isEmpty();
-    assertThat(queryCount.get()).isGreaterThan(ONLY_LOG < 0 ? 500L * logs : 0);
   }
 
   private void followLogs(int thread, int logs) {

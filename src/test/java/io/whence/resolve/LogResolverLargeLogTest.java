@@ -12,6 +12,7 @@ import io.whence.model.Position.AtOrAfter;
 import io.whence.model.Resolution;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests lookups in large, old and copied logs. */
 @Tag(Tags.SLOW)
 class LogResolverLargeLogTest extends WrittenLogFixture {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
 
   @Test
   void timestampLookup_targetNewerThanAll5000Segments_readsNoFile() throws IOException {
@@ -61,7 +62,6 @@ class LogResolverLargeLogTest extends WrittenLogFixture {
 
   @Test
   void randomLogs_timeAndOffsetLookups_findTheSameRecord() {
-    System.out.println("LogResolverLargeLogTest seed=" + SEED);
     for (int i = 0; i < 200; i++) {
       RandomLog random = new RandomLogGenerator(SEED + i).generate();
       random.write(directory);

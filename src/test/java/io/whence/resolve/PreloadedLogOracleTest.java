@@ -63,7 +63,7 @@ class PreloadedLogOracleTest {
   private static final int SMALL_SEGMENT_BYTES = 4_096;
 
   private final LogResolver resolver = new LogResolver();
-  private final Random random = Seeds.random(this);
+  private final Random random = Seeds.random();
   private final List<byte[]> batches = new ArrayList<>();
   private boolean sawSortedTimestamps;
   private int batchedWindows;

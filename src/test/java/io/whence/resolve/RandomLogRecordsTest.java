@@ -8,6 +8,7 @@ import io.whence.log.TransactionOutcome;
 import io.whence.model.Cancellation;
 import io.whence.record.RecordBatch;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads all records of generated logs, with their transaction outcomes. */
 class RandomLogRecordsTest {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final int LOGS = 1000;
 
   @TempDir private Path directory;
@@ -26,7 +27,6 @@ class RandomLogRecordsTest {
 
   @Test
   void randomLogs_readAll_visitsEveryRecordWithItsTransactionOutcome() {
-    System.out.println("RandomLogRecordsTest seed=" + SEED);
     for (int index = 0; index < LOGS; index++) {
       RandomLog log = new RandomLogGenerator(SEED * 31 + index).generate();
       log.write(directory);

@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.LogSnapshot;
 import io.whence.log.TestLogs;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Generates and checks logs. Reproduce one with {@code -Dwhence.oracle.seed=<seed>
+ * Generates and checks logs. Reproduce one with {@code -Dwhence.seed=<seed>
  * -Dwhence.oracle.log=<index>}, or check more with {@code -Dwhence.oracle.logs=<count>}. An
  * instance serves one test.
  */
 public final class RandomLogs {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final int ONLY_LOG = Integer.getInteger("whence.oracle.log", -1);
   private static final int THREADS = 2;
 

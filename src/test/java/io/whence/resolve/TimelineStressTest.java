@@ -23,6 +23,7 @@ import io.whence.source.embedded.EmbeddedOptions;
 import io.whence.source.embedded.EmbeddedSource;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -50,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TimelineStressTest {
   private static final long SECONDS = Long.getLong("whence.stress.seconds", 5);
-  private static final long SEED = Long.getLong("whence.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final Duration DELETE_DELAY = Duration.ofMillis(300);
   private static final int MAX_RECORDS = 4_000_000;
   private static final TopicPartition LOG = new TopicPartition("stress", 0);

@@ -10,6 +10,7 @@ import io.whence.testkit.BruteForce;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.IndexState;
@@ -48,7 +49,7 @@ class CoverageCampaignIT {
   private static final int PARTITIONS = 2;
 
   @TempDir private Path directory;
-  private final long seed = Long.getLong("whence.campaign.seed", System.nanoTime());
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<BruteForce> oracles = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Seeds;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResult;
@@ -38,7 +39,7 @@ class CrashProcessIT {
   private static final int PARTITIONS = 4;
   private static final int ROUNDS = 3;
   private static final long START_MS = 1_717_200_000_000L;
-  private static final long SEED = System.nanoTime();
+  private static final long SEED = Seeds.seed();
 
   private final Path data = Directories.temporary("whence-crash");
   private final SplittableRandom random = new SplittableRandom(SEED);
@@ -53,7 +54,6 @@ class CrashProcessIT {
 
   @Test
   void killDuringAppends_losesNoAcknowledgedRecord() throws Exception {
-    System.out.println("seed " + SEED);
     for (int partition = 0; partition < PARTITIONS; partition++) {
       acknowledged.add(new ConcurrentSkipListMap<>());
     }

@@ -19,9 +19,7 @@ class KillHarnessTest {
   @Test
   void childProcessKilledAtRandomTime_everyLineItPrintedIsAlsoInItsOutputFile(
       @TempDir Path directory) throws IOException {
-    long seed = System.nanoTime();
-    System.out.println("seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     Path file = directory.resolve("written");
     KillHarness harness = harness(Writer.class, directory, file.toString());
 

@@ -2,13 +2,22 @@ package io.whence.testkit;
 
 import java.util.Random;
 
-/** Random generators for property tests. Repeat a run with {@code -Dwhence.seed=N}. */
+/**
+ * The seed of every randomized test. It is fixed, so that CI checks the same inputs in each run.
+ * {@code -Dwhence.seed=N} sets another one, as {@code .ci/run endurance} does.
+ */
 public final class Seeds {
+  private static final long SEED = Long.parseLong(System.getProperty("whence.seed", "1"));
+
   private Seeds() {}
 
-  public static Random random(Object test) {
-    long seed = Long.getLong("whence.seed", System.nanoTime());
-    System.out.println(test.getClass().getSimpleName() + " seed " + seed);
-    return new Random(seed);
+  /** Returns the seed, and prints the option that repeats it. */
+  public static long seed() {
+    System.out.println("-Dwhence.seed=" + SEED);
+    return SEED;
+  }
+
+  public static Random random() {
+    return new Random(seed());
   }
 }

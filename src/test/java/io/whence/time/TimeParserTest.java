@@ -182,7 +182,7 @@ class TimeParserTest {
 
   @Test
   void randomInstants_formattedInEveryPattern_parseBackUnchanged() {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     List<String> zones =
         List.of("UTC", "Europe/Berlin", "America/St_Johns", "Asia/Kolkata", "Australia/Sydney");
     for (int i = 0; i < 200; i++) {
@@ -213,7 +213,7 @@ class TimeParserTest {
 
   @Test
   void randomText_throwsNothingButTimeFormatException() {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     String[] pieces =
         "2024-03-09|Mar|Sat| |T|02:00|:|-|+|.|,|9|99999999999999999999|h|w|P|now|today|pm|@|[|(|Z|a/b"
             .split("\\|");

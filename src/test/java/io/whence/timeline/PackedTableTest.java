@@ -2,6 +2,7 @@ package io.whence.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.testkit.Seeds;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class PackedTableTest {
   private static final int ROWS = 3_000;
 
-  private final long seed = System.nanoTime();
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
 
   @Test

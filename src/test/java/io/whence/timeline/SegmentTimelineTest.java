@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.model.TimeBuckets;
 import io.whence.model.TimestampType;
+import io.whence.testkit.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares timeline searches with a linear scan of the records, for many kinds of log. */
 class SegmentTimelineTest {
-  private static final long SEED = Long.getLong("whence.seed", 20261130);
+  private static final long SEED = Seeds.seed();
   private static final int LOGS = 400;
   private static final int RECORDS = 1_000_000;
   private static final long START_MS = 1_700_000_000_000L;
@@ -32,7 +33,6 @@ class SegmentTimelineTest {
 
   @Test
   void randomRecords_everySearchMatchesLinearScan() {
-    System.out.println("SegmentTimelineTest seed " + SEED);
     Random random = new Random(SEED);
     for (int log = 0; log < LOGS; log++) {
       List<TestRecord> records = records(random);
@@ -71,7 +71,6 @@ class SegmentTimelineTest {
 
   @Test
   void batchSearchOfRandomTimelines_matchesLinearScan() {
-    System.out.println("SegmentTimelineTest seed " + SEED);
     Random random = new Random(SEED);
     int count = TimelineBatch.CAPACITY;
     List<List<TestRecord>> logs = Stream.generate(() -> records(random)).limit(count).toList();

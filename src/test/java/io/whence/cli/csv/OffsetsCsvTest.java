@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.output.BadInputException;
+import io.whence.testkit.Seeds;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -103,9 +104,7 @@ class OffsetsCsvTest {
       "#", ";", "|", ":", "=", "'", "a", "\"", ",", " ", "\t", "\uFEFF", "\u00A0", "\u2028",
       "\u0085", "\u000B", "\u001C", "é", "\\"
     };
-    long seed = System.nanoTime();
-    System.out.println("OffsetsCsvTest seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     for (int i = 0; i < 2_000; i++) {
       StringBuilder group = new StringBuilder();
       for (int length = 1 + random.nextInt(6); length > 0; length--) {

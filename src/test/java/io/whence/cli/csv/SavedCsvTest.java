@@ -92,7 +92,7 @@ class SavedCsvTest {
 
   @Test
   void randomDelimitersAndEncodings_parseToTheOriginalRows() throws IOException {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     for (int i = 0; i < 300; i++) {
       String delimiter = pick(random, ",", ";", "\t", " , ");
       String newline = pick(random, "\n", "\r\n", "\r", "\r\n\uFEFF", "\n\n");

@@ -61,7 +61,7 @@ class EventTimeExportIT {
    */
   @BeforeAll
   static void start() throws IOException {
-    Random random = Seeds.random(EventTimeExportIT.class);
+    Random random = Seeds.random();
     fromMs = START + 5 * HOUR + random.nextLong(3 * HOUR);
     toMs = fromMs + HOUR + random.nextLong(HOUR);
     registry = new FakeRegistry();

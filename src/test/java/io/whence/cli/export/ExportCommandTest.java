@@ -15,6 +15,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.testkit.Fixture;
 import io.whence.testkit.Fixtures;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import io.whence.v1.ExportChunk;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
@@ -41,13 +42,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Exports from broker directories, and from a scripted server. */
 class ExportCommandTest {
   private static final String WINDOW = "export --topic t --from 1h --to now ";
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.seed();
   @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(strings = {"disordered", "transactions", "compacted", "delete-records"})
   void exportOfRandomWindows_matchesBruteForce(String name) {
-    System.out.println("seed: " + seed);
     Random random = new Random(seed);
     Path logs = Fixtures.unpack(name, directory);
     Fixture.Partition partition = Fixtures.load(name).partitions().get(0);
@@ -88,7 +88,6 @@ class ExportCommandTest {
   @ValueSource(
       strings = {"disordered", "transactions", "compacted", "delete-records", "no-timestamp-mtime"})
   void exportByOffsetRangeOrLastN_matchesBruteForce(String name) {
-    System.out.println("seed: " + seed);
     Random random = new Random(seed);
     Fixture.Partition partition = Fixtures.load(name).partitions().get(0);
     List<Long> visible =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class KeyPartitionerTest {
   @Test
   void murmur2_matchesKafka() {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     for (int i = 0; i < 1000; i++) {
       byte[] key = new byte[i % 20];
       random.nextBytes(key);

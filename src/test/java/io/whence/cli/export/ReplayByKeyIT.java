@@ -58,7 +58,7 @@ class ReplayByKeyIT {
     produceWithJava("java");
     produceWithJava("mixed");
 
-    Random random = Seeds.random(ReplayByKeyIT.class);
+    Random random = Seeds.random();
     cluster.create("updates", ORIGIN_PARTITIONS, Map.of());
     List<ProducerRecord<byte[], byte[]>> updates = new ArrayList<>();
     for (int i = 0; i < UPDATES; i++) {

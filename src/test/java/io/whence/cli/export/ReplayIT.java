@@ -52,7 +52,7 @@ class ReplayIT {
   /** Writes committed and aborted transactions with late records, nulls and binary data. */
   @BeforeAll
   static void start() {
-    Random random = Seeds.random(ReplayIT.class);
+    Random random = Seeds.random();
     cluster = RecordsCluster.withAcls();
     cluster.create("orders", PARTITIONS, Map.of());
     try (var producer = cluster.producer(Map.of("transactional.id", "t"))) {
@@ -283,7 +283,7 @@ class ReplayIT {
 
   @Test
   void appendRejectedInOnePartition_leavesNoGapInAnyPartition() throws IOException {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     cluster.create("uneven", PARTITIONS, Map.of("max.message.bytes", "2000"));
     cluster.create("runs", 1, Map.of());
     List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();

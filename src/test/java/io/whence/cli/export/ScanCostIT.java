@@ -46,7 +46,7 @@ class ScanCostIT {
   static void start() throws IOException {
     // A full export downloads about 5 MB more than the records after the window start. With an
     // earlier start, that can exceed the size of the topic.
-    firstWindowOffset = 6_000 + Seeds.random(ScanCostIT.class).nextInt(1_000);
+    firstWindowOffset = 6_000 + Seeds.random().nextInt(1_000);
     minutesLateOffset = firstWindowOffset + WINDOW_RECORDS + 400;
     hoursLateOffset = firstWindowOffset + 20_000;
     link = new SlowLink();

@@ -14,6 +14,7 @@ import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaSecurity;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.GroupOffsetsServiceGrpc;
@@ -50,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerlessIT {
   private static final long START = 1_709_949_600_000L;
   private static final int PARTITIONS = 10;
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final List<Sent> SENT = new ArrayList<>();
 
   @TempDir private static Path directory;
@@ -62,7 +63,6 @@ class ServerlessIT {
 
   @BeforeAll
   static void start() {
-    System.out.println("seed: " + SEED);
     security = KafkaSecurity.create(directory);
     Map<String, String> settings = new HashMap<>(security.brokerSettings());
     settings.putAll(Map.of("log.retention.ms", "-1", "allow.everyone.if.no.acl.found", "true"));

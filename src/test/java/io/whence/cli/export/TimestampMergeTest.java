@@ -31,7 +31,7 @@ class TimestampMergeTest {
 
   @Test
   void anyArrivalOrderMemoryAndCheckpoint_givesTheSameSequence() throws IOException {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     for (int round = 0; round < 60; round++) {
       List<List<Original>> logs = randomLogs(random);
       List<ReplayRecord> expected = bruteForce(logs);

@@ -41,7 +41,7 @@ class TableLayoutTest {
   @ParameterizedTest
   @ValueSource(ints = {40, 80, 120})
   void randomTables_fitTheWidthAndKeepEveryValue(int width) {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     for (int i = 0; i < 200; i++) {
       int columns = random.nextInt(1, 13);
       TextTable table =

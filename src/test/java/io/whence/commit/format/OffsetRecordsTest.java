@@ -11,6 +11,7 @@ import io.whence.commit.GroupState;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
+import io.whence.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -97,9 +98,7 @@ class OffsetRecordsTest {
 
   @Test
   void randomOffsetValuesWithMetadata_roundTripThroughSerialization() {
-    long seed = Long.getLong("whence.seed", System.nanoTime());
-    System.out.println("seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     for (int i = 0; i < 10_000; i++) {
       TopicId id = random.nextBoolean() ? null : new TopicId(UUID.randomUUID());
       OffsetValue value =

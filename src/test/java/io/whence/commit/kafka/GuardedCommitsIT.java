@@ -24,6 +24,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.testkit.Deadlines;
 import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.ServiceProfile;
 import io.whence.testkit.ServiceRelay;
 import java.io.IOException;
@@ -85,8 +86,7 @@ class GuardedCommitsIT {
   /** Two servers increment the same offsets without coordinating. */
   @Test
   void twoServersIncrementConcurrently_noUpdateIsLost() throws Exception {
-    long seed = System.nanoTime();
-    System.out.println("seed " + seed);
+    long seed = Seeds.seed();
     commit(cluster.open(), request("counter", anywhere(0, 0), anywhere(1, 0), anywhere(2, 0)));
 
     List<Future<Tally>> counting = new ArrayList<>();
@@ -156,8 +156,7 @@ class GuardedCommitsIT {
   @Test
   void compareAndSetRacingWithUnconditionalCommits_replacesOnlyTheExpectedOffset()
       throws Exception {
-    long seed = System.nanoTime();
-    System.out.println("seed " + seed);
+    long seed = Seeds.seed();
     Random random = new Random(seed);
     KafkaGroupOffsets offsets = cluster.open();
     commit(offsets, request("swaps", anywhere(0, 0)));

@@ -23,6 +23,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.source.InternalTopic;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,9 +67,7 @@ class OffsetsCompactionTest {
 
   @Test
   void compactionAfterRandomCommits_offsetsAndHistoryMatchReferenceModel() throws IOException {
-    long seed = Long.getLong("whence.seed", System.nanoTime());
-    System.out.println("seed " + seed);
-    random = new Random(seed);
+    random = Seeds.random();
     long removed = 0;
     try (GroupsDir groups = open()) {
       for (int round = 0; round < 40; round++) {

@@ -62,7 +62,7 @@ class DeletionWarningsTest {
   @ParameterizedTest
   @EnumSource(Shape.class)
   void randomWindows_areFlaggedIfTheyLostARecord(Shape shape) throws IOException {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     DeletionWarnings warnings = new DeletionWarnings();
     for (int i = 0; i < LOGS; i++) {
       TrimmedLog log = TrimmedLog.random(shape, BASE_MS, random);

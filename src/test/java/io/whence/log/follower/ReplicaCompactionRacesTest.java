@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.IsolationLevel;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests truncating, restarting and trimming a replica during a compaction pass. */
 class ReplicaCompactionRacesTest {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final LongPredicate EVERY_THIRD_OFFSET = offset -> offset % 3 == 0;
 
   @TempDir private Path tempDir;

@@ -14,6 +14,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a replica removes exactly the records that its leader has compacted. */
 class ReplicaCompactionTest {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final LongPredicate EVERY_THIRD_OFFSET = offset -> offset % 3 == 0;
 
   @TempDir private Path tempDir;
@@ -262,7 +263,6 @@ class ReplicaCompactionTest {
 
   @Test
   void crashAtAnyCompactionStep_losesNoRetainedRecord() throws IOException {
-    System.out.println("ReplicaCompactionTest seed " + SEED);
     Map<IsolationLevel, List<Long>> before;
     long position;
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {

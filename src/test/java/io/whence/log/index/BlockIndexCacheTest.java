@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.log.leader.LeaderLogFixture;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +42,7 @@ class BlockIndexCacheTest {
 
   @Test
   void randomAccess_cacheStaysWithinSizeLimitAndReturnsCorrectIndexes() {
-    long seed = System.nanoTime();
-    System.out.println("BlockIndexCacheTest seed=" + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     long bytes = 2500;
     BlockIndexCache cache = new BlockIndexCache(bytes);
     try (LeaderLogFixture testLog = open(cache)) {

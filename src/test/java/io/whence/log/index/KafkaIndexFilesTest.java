@@ -7,6 +7,7 @@ import io.whence.log.file.SegmentNames;
 import io.whence.model.TimestampType;
 import io.whence.testkit.Directories;
 import io.whence.testkit.Fixtures;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -84,9 +85,7 @@ class KafkaIndexFilesTest {
 
   @Test
   void randomBatches_indexEntriesMatchReferenceModelOfKafkaIndexing() throws IOException {
-    long seed = Long.getLong("whence.oracle.seed", System.nanoTime());
-    System.out.println("KafkaIndexFilesTest seed=" + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     for (int round = 0; round < 200; round++) {
       long base = random.nextInt(1000);
       int interval = random.nextInt(random.nextBoolean() ? 300 : 5000);

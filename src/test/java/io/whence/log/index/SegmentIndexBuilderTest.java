@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.index.TransactionEvent.Kind;
 import io.whence.model.TimeWindow;
 import io.whence.model.TimestampType;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares built indexes with a linear search. */
 class SegmentIndexBuilderTest {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final long BASE = 1000;
   private static final int BATCH_BYTES = 100;
 
@@ -166,11 +166,6 @@ class SegmentIndexBuilderTest {
         .isEqualTo(contents(empty));
     assertThat(fileOf(path, 2, 150).read()).isEmpty();
     assertThat(fileOf(path, 1, 151).read()).isEmpty();
-  }
-
-  @BeforeAll
-  static void printSeed() {
-    System.out.println("SegmentIndexBuilderTest seed=" + SEED);
   }
 
   private static Random random() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.file.SegmentNames;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Simulates crashes by reopening copies of a log directory from each step of a compaction. */
 @Tag(Tags.SLOW)
 class CompactionCrashTest {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
 
   @TempDir private Path tempDirectory;
 
@@ -30,7 +31,6 @@ class CompactionCrashTest {
 
   @Test
   void crashAtEveryCompactionStep_recoveryKeepsAllRetainedRecords() {
-    System.out.println("CompactionCrashTest seed=" + SEED);
     Path path = tempDirectory.resolve("log");
     try (CompactedLog log = new CompactedLog(path, random, "segment.bytes", 1024)) {
       log.appendRandom(90);
@@ -60,7 +60,6 @@ class CompactionCrashTest {
 
   @Test
   void crashAfterSwapFileIsCommitted_recoveryInstallsCompactedSegment() throws IOException {
-    System.out.println("CompactionCrashTest seed=" + SEED);
     Path path = tempDirectory.resolve("log");
     List<Path> old;
     Map<Long, String> contents;

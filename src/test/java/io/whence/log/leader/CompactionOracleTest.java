@@ -2,6 +2,7 @@ package io.whence.log.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -13,14 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compacts random logs repeatedly and compares them with a model. */
 class CompactionOracleTest {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+  private static final long SEED = Seeds.seed();
   private static final int LOGS = 8;
 
   @TempDir private Path directory;
 
   @Test
   void randomLogs_matchReferenceModelAfterEachCompactionAndReopen() {
-    System.out.println("CompactionOracleTest seed=" + SEED);
     long removed = 0;
     for (int i = 0; i < LOGS; i++) {
       removed += checkLog(i);

@@ -7,6 +7,7 @@ import io.whence.log.file.FaultyDisk;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.WhenceException;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,9 +210,7 @@ class PartitionLogDiskTest {
 
   @Test
   void randomDiskFailures_logContainsExactlyTheAcknowledgedAppends() {
-    long seed = Long.getLong("whence.seed", System.nanoTime());
-    System.out.println("seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     LeaderLogFixture testLog =
         LeaderLogFixture.open(directory, "segment.bytes", 2048, "index.interval.bytes", 200);
     testLog.checkpointBytes = 700;

@@ -8,6 +8,7 @@ import io.whence.log.SegmentView;
 import io.whence.log.TimelineSearch;
 import io.whence.log.index.StoredBlocks;
 import io.whence.log.leader.LeaderLogFixture;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -221,9 +222,7 @@ class PreloadTest extends PreloadFixture {
   @Tag(Tags.SLOW)
   void randomAppendsAndDeletions_preloadedIndexesNeverExceedMemoryBudget()
       throws InterruptedException {
-    long seed = System.nanoTime();
-    System.out.println("PreloadTest seed=" + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     for (String name : List.of("a", "b", "c")) {
       LeaderLogFixture testLog =
           LeaderLogFixture.open(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class TimelineBudgetAndUpgradeTest extends PreloadFixture {
   private static final int SEGMENTS = 5;
 
-  private final Random random = Seeds.random(this);
+  private final Random random = Seeds.random();
 
   @AfterEach
   void close() {

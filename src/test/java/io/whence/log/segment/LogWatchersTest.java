@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.LogWatch;
 import io.whence.log.leader.LeaderLogFixture;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ class LogWatchersTest {
 
   @Test
   void randomAppends_notifyOnlyListenersWhoseTargetTimestampIsReached() {
-    long seed = System.nanoTime();
+    long seed = Seeds.seed();
     Random random = new Random(seed);
     long largestMs = Long.MIN_VALUE;
     for (int i = 0; i < 50; i++) {

@@ -38,7 +38,7 @@ class EncodedFieldsTest {
   private static final Target TARGET =
       new Target(PositionKind.POSITION_KIND_ALL_AFTER, new Position.AllAfter(-7), -7, true);
 
-  private final ProtoSamples samples = new ProtoSamples(Seeds.random(this));
+  private final ProtoSamples samples = new ProtoSamples(Seeds.random());
   private final TimestampEncoder encoder = new TimestampEncoder();
   private final TimestampResults rows = new TimestampResults();
   private int lastNumber;

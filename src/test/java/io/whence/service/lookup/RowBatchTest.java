@@ -9,6 +9,7 @@ import io.whence.log.TestLogs;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.RandomLog;
 import io.whence.resolve.RandomLogGenerator;
+import io.whence.testkit.Seeds;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.LatestPosition;
 import io.whence.v1.Outcome;
@@ -46,8 +47,7 @@ class RowBatchTest extends TimestampLookupFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void randomLogs_batchedLookupsMatchIndividualLookups(boolean confirmed) throws IOException {
-    long seed = System.nanoTime();
-    System.out.println("RowBatchTest seed " + seed);
+    long seed = Seeds.seed();
     Random random = new Random(seed);
     List<LogSnapshot> snapshots = generate(seed);
     logs.put("random", PARTITIONS, partition -> snapshots.get(partition % LOGS));

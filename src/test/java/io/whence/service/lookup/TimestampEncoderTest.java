@@ -17,6 +17,7 @@ import io.whence.resolve.PositionResult;
 import io.whence.service.call.CallErrors;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.Target;
+import io.whence.testkit.Seeds;
 import io.whence.v1.BoundedResult;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PositionKind;
@@ -58,8 +59,7 @@ class TimestampEncoderTest {
 
   @Test
   void randomResponses_encodeToTheSameBytesAsGeneratedProtobufCode() throws IOException {
-    long seed = System.nanoTime();
-    System.out.println("TimestampEncoderTest seed " + seed);
+    long seed = Seeds.seed();
     Random random = new Random(seed);
     for (int i = 0; i < 3_000; i++) {
       ResolveTimestampResponse expected = encodeRandomResponse(random);
@@ -152,9 +152,7 @@ class TimestampEncoderTest {
 
   @Test
   void columnarEncoding_containsTheSameValuesAsRowEncoding() throws IOException {
-    long seed = System.nanoTime();
-    System.out.println("TimestampEncoderTest seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     for (int round = 0; round < 200; round++) {
       Target target = target(random);
       int first = random.nextInt(3);

@@ -13,6 +13,7 @@ import io.whence.model.TimestampType;
 import io.whence.model.WindowResolution;
 import io.whence.remote.Bounded;
 import io.whence.source.PartitionLogs;
+import io.whence.testkit.Seeds;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.WindowQueryResult;
 import java.nio.ByteBuffer;
@@ -21,13 +22,11 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class WindowEncoderTest {
-  private final long seed = Long.getLong("whence.seed", System.nanoTime());
-  private final Random random = new Random(seed);
+  private final Random random = Seeds.random();
   private boolean usesLargestNumbers;
 
   @Test
   void randomResults_encodeToTheSameBytesAsGeneratedProtobufCode() {
-    System.out.println("WindowEncoderTest seed " + seed);
     for (int round = 0; round < 200; round++) {
       usesLargestNumbers = round % 10 == 0; // These answers need a two-byte length.
       WindowEncoder encoder = new WindowEncoder("prod", round, 0);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.service.topic.FieldMatcher.Result;
+import io.whence.testkit.Seeds;
 import io.whence.v1.FieldFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +53,7 @@ class JsonFiltersTest {
 
   @Test
   void fragmentOfOneSpelling_isFoundInEveryOther() {
-    long seed = Long.getLong("seed", System.nanoTime());
-    System.out.println("seed: " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     for (int i = 0; i < 5_000; i++) {
       List<List<String>> units = randomDocument(random);
       int start = random.nextInt(units.size());

@@ -7,6 +7,7 @@ import io.whence.grpc.RecordingCall;
 import io.whence.resolve.LogResolver;
 import io.whence.testkit.Directories;
 import io.whence.testkit.ProbedSource;
+import io.whence.testkit.Seeds;
 import io.whence.v1.WatchTimestampResponse;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class WatchRacesTest {
   private final Path directory = Directories.temporary("whence-watch-races");
   private final ExecutorService workers = Executors.newFixedThreadPool(2);
   private final ExecutorService writers = Executors.newFixedThreadPool(2);
-  private final long seed = System.nanoTime();
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private ProbedSource source;
   private Watches watches;

@@ -18,6 +18,7 @@ import io.whence.testkit.Fixture.Partition;
 import io.whence.testkit.Fixture.Query;
 import io.whence.testkit.Fixtures;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -129,9 +130,7 @@ class ArchiveCorruptionTest {
 
   @Test
   void flippedByteInSealedSegment_failsOnlyAffectedLookups() throws IOException {
-    long seed = System.nanoTime();
-    System.out.println("ArchiveCorruptionTest seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     ArchiveOptions options =
         ArchiveOptions.of(List.of(archive)).withCache(directory.resolve("cache"));

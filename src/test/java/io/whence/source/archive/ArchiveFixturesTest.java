@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.testkit.Fixture;
 import io.whence.testkit.Fixture.Partition;
 import io.whence.testkit.Fixtures;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,9 +32,7 @@ class ArchiveFixturesTest {
   void lookupsInLogsWrittenByRealBroker_matchBruteForceScan(String fixture) {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     ArchiveSource source = Archives.load(archive);
-    long seed = System.nanoTime();
-    System.out.println("ArchiveFixturesTest " + fixture + " seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
 
     int compared = 0;
     for (Partition partition : Fixtures.load(fixture).partitions()) {

@@ -9,6 +9,7 @@ import io.whence.testkit.ExactResults;
 import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KillHarness;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,9 +51,7 @@ class KillAppendsIT {
 
   @Test
   void server_killedDuringAppends_keepsAcknowledgedRecords() throws IOException {
-    long seed = Long.getLong("whence.seed", System.nanoTime());
-    System.out.println("seed " + seed);
-    Random random = new Random(seed);
+    Random random = Seeds.random();
     Map<TopicPartition, Acknowledged> acknowledged = new HashMap<>();
     long appends = 0;
     long trims = 0;

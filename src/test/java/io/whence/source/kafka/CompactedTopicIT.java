@@ -14,6 +14,7 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.OracleRecord.Kind;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ class CompactedTopicIT {
   private static final String TOPIC = "states";
 
   @TempDir private Path directory;
-  private final long seed = System.nanoTime();
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private final SnapshotQueries queries = new SnapshotQueries(seed, random);
   private KafkaBroker broker;

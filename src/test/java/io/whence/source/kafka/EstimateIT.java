@@ -196,7 +196,7 @@ class EstimateIT {
   @ParameterizedTest
   @ValueSource(ints = {0, 100, 2000})
   void orderedOrJitteredTopic_isEstimatedWithinTwoPercent(int jitterMs) throws IOException {
-    Random random = Seeds.random(this);
+    Random random = Seeds.random();
     create(3, Map.of());
     for (long ms = -BUCKET_MS; ms < 21 * BUCKET_MS; ) {
       send(random.nextInt(3), fromMs + ms - random.nextInt(jitterMs + 1));

@@ -29,6 +29,7 @@ import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -321,7 +321,7 @@ class IndexCoverageIT {
     restart(new StartPoint.Earliest(), IndexLimits.DEFAULT);
     awaitIndexFrom(0);
     assertThat(fetchedBytes.get()).isBetween(50L * VALUE_BYTES, 150L * VALUE_BYTES);
-    new SnapshotQueries(nowMs, new Random(nowMs))
+    new SnapshotQueries(Seeds.seed(), Seeds.random())
         .verify(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 50);
 
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
@@ -414,7 +414,7 @@ class IndexCoverageIT {
       assertThat(chunks.get(first).fetchedOffsets()).isEqualTo(10_000 - first);
       assertThat(chunks.get(first).remainingOffsets()).isEqualTo(first);
     }
-    new SnapshotQueries(nowMs, new Random(nowMs))
+    new SnapshotQueries(Seeds.seed(), Seeds.random())
         .verify(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
   }
 
@@ -448,7 +448,7 @@ class IndexCoverageIT {
 
     assertThat(firstBytes).isBetween(estimatedBytes * 95 / 100, estimatedBytes * 115 / 100);
     assertThat(fetchedBytes.get() - firstBytes).as("bytes for 100 offsets").isLessThan(200_000);
-    new SnapshotQueries(nowMs, new Random(nowMs))
+    new SnapshotQueries(Seeds.seed(), Seeds.random())
         .verify(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
   }
 
@@ -475,7 +475,7 @@ class IndexCoverageIT {
           .atMost(LIMIT)
           .ignoreExceptions()
           .until(() -> source.snapshot(each).firstOffset() == 0);
-      new SnapshotQueries(nowMs, new Random(nowMs))
+      new SnapshotQueries(Seeds.seed(), Seeds.random())
           .verify(source.snapshot(each), BrokerComparison.oracle(broker, admin, each), 20);
     }
   }

@@ -7,6 +7,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,7 @@ class KafkaClusterIT {
   private static final long LOST_MS = 1_690_000_000_000L;
 
   @TempDir private Path directory;
-  private final long seed = Long.getLong("whence.campaign.seed", System.nanoTime());
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private FaultyBrokers cluster;
   private SteadyTraffic traffic;

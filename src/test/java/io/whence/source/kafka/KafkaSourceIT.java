@@ -19,6 +19,7 @@ import io.whence.testkit.BrokerComparison;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,7 +50,7 @@ class KafkaSourceIT {
   private static final int TIMESTAMPS = 40;
 
   @TempDir private Path directory;
-  private final long seed = System.nanoTime();
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private final SnapshotQueries queries = new SnapshotQueries(seed, random);
   private final Map<String, Integer> topics = new TreeMap<>(Map.of("orders", 3, "payments", 2));

@@ -16,6 +16,7 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ class KafkaStartIT {
   private static final int BURST = 150;
 
   @TempDir private Path directory;
-  private final long seed = System.nanoTime();
+  private final long seed = Seeds.seed();
   private final Random random = new Random(seed);
   private final long nowMs = System.currentTimeMillis();
   private KafkaBroker broker;
@@ -59,7 +60,6 @@ class KafkaStartIT {
 
   @BeforeEach
   void start() throws Exception {
-    System.out.println("KafkaStartIT seed " + seed);
     broker = KafkaBroker.start(Map.of("log.roll.ms", "20000", "log.index.interval.bytes", "128"));
     admin = broker.admin();
     create("orders", PARTITIONS);

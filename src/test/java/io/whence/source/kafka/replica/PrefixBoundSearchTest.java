@@ -2,6 +2,7 @@ package io.whence.source.kafka.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.testkit.Seeds;
 import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -75,8 +76,7 @@ class PrefixBoundSearchTest {
 
   @Test
   void randomLogs_timestampUpperBoundIsNeverBelowAnUnreplicatedRecordsTimestamp() {
-    long seed = System.nanoTime();
-    System.out.println("PrefixBoundSearchTest seed " + seed);
+    long seed = Seeds.seed();
     Random random = new Random(seed);
     for (int round = 0; round < 3_000; round++) {
       FakeLeaders.Log log = new FakeLeaders.Log();
