@@ -5,6 +5,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
 import io.whence.source.ExpectedDownload;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;

@@ -19,6 +19,8 @@ import io.whence.model.TopicId;
 import io.whence.source.DownloadPurpose;
 import io.whence.source.KafkaStatistics;
 import io.whence.source.OnDemandIndex;
+import io.whence.source.kafka.admin.KafkaAdmin;
+import io.whence.source.kafka.admin.TopicFilter;
 import io.whence.source.kafka.index.BackfillPlanner;
 import io.whence.source.kafka.index.Backfills;
 import io.whence.source.kafka.index.IndexDemand;
@@ -128,7 +130,7 @@ final class KafkaComponents {
     this.topics = newTopicCache();
     this.confirmations = newConfirmations();
     this.topicRetries = new Retries<>(options.timing().retries());
-    this.filter = new TopicFilter(name, options.topics(), membership);
+    this.filter = newFilter(membership.map(ClusterOptions::stateTopic));
     this.refresh = newRefresh();
     this.compactions =
         new CompactionMonitor(name, topics::partitions, admin, options, bandwidth, downloads);
@@ -390,6 +392,11 @@ final class KafkaComponents {
     forecast.reportEstimateAfter(
         rebalancer.map(Rebalancer::firstPlacement).orElseGet(refresh::initialization),
         topics::partitions);
+  }
+
+  private TopicFilter newFilter(Optional<String> stateTopic) {
+    KafkaOptions.Topics patterns = options.topics();
+    return new TopicFilter(name, patterns.include(), patterns.exclude(), stateTopic);
   }
 
   private void notifyOfPermanentFaults() {

@@ -6,6 +6,8 @@ import io.whence.log.file.StorageFailures;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.admin.FirstFailure;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;

@@ -10,6 +10,7 @@ import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.MetadataCheck;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import java.time.Duration;

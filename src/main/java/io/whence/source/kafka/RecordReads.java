@@ -20,6 +20,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.KafkaPartition;
 import io.whence.source.kafka.replica.LeaderBounds;

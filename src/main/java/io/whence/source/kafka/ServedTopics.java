@@ -2,6 +2,8 @@ package io.whence.source.kafka;
 
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.admin.KafkaAdmin;
+import io.whence.source.kafka.admin.TopicFilter;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.write.TopicCatalog;

@@ -6,6 +6,7 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.source.SilenceCheck;
 import io.whence.source.TopicActivity;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.LeaderOffset;
 import java.util.ArrayList;
 import java.util.Comparator;

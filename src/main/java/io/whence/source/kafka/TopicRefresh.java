@@ -6,6 +6,7 @@ import io.whence.kafka.protocol.probe.BootstrapProbe;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.replica.StartPoint;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.whence.source.kafka;
 import io.whence.model.TopicPartition;
 import io.whence.source.KafkaStatistics.TimeRange;
 import io.whence.source.TopicActivity;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.LeaderOffset;
 import java.util.ArrayList;

@@ -3,6 +3,8 @@ package io.whence.source.kafka;
 import com.google.common.collect.Comparators;
 import io.whence.model.TopicPartition;
 import io.whence.source.TopicTraits;
+import io.whence.source.kafka.admin.CleanupPolicies;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FollowedTopic;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,5 @@
 /**
- * The source that follows a Kafka cluster: topic discovery, health and compaction checks.
+ * The source that follows a Kafka cluster: topic discovery, confirmations and health.
  *
  * <p>Entry point: {@link io.whence.source.kafka.KafkaSource}.
  */

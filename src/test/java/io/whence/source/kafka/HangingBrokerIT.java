@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.kafka.client.ClientFactory;
+import io.whence.source.kafka.admin.KafkaAdmin;
+import io.whence.source.kafka.admin.TopicFilter;
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.Tags;
@@ -82,7 +84,10 @@ class HangingBrokerIT {
         .atMost(RETRY_LIMIT)
         .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException)
         .until(
-            () -> client.topics(new TopicFilter("prod", allTopics, Optional.empty())),
+            () ->
+                client.topics(
+                    new TopicFilter(
+                        "prod", allTopics.include(), allTopics.exclude(), Optional.empty())),
             topics -> true);
   }
 

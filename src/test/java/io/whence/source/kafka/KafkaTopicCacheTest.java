@@ -8,6 +8,7 @@ import io.whence.log.file.DirectoryLock;
 import io.whence.log.file.LogEvents;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicId;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.ReplicaFetchers;

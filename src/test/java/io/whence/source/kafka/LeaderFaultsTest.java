@@ -17,6 +17,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FakeLeaders;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ReplicaFetchers;

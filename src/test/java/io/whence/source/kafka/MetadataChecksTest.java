@@ -12,7 +12,7 @@ import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.MetadataCheck;
-import io.whence.source.kafka.KafkaAdmin.Topic;
+import io.whence.source.kafka.admin.KafkaAdmin.Topic;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import io.whence.testkit.LogEnvironments;

@@ -14,6 +14,7 @@ import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.State;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FakeLeaders;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ReplicaFetchers;

@@ -1,8 +1,8 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.source.kafka.KafkaAdmin.LeaderSize;
+import io.whence.source.kafka.admin.KafkaAdmin.LeaderSize;
 import io.whence.source.kafka.replica.FetchProgress;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,16 +1,17 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.admin;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Runs several steps even if some fail, and then throws the first failure. Thread-safe. */
-final class FirstFailure {
+public final class FirstFailure {
   @GuardedBy("this")
   private @Nullable Exception first;
 
+  /** A step that may do I/O. */
   @FunctionalInterface
-  interface Step {
+  public interface Step {
     void run() throws IOException;
   }
 
@@ -18,7 +19,7 @@ final class FirstFailure {
    * Runs a step and records any exception. Later exceptions are attached to the first one as
    * suppressed exceptions.
    */
-  void run(Step step) {
+  public void run(Step step) {
     try {
       step.run();
     } catch (IOException | RuntimeException e) {
@@ -34,7 +35,7 @@ final class FirstFailure {
     }
   }
 
-  synchronized void throwIfAny() throws IOException {
+  public synchronized void throwIfAny() throws IOException {
     if (first instanceof IOException failure) {
       throw failure;
     }

@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.compaction;
 
 import io.whence.log.follower.LeaderRecords;
 import io.whence.model.Durations;

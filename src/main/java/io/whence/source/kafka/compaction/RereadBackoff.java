@@ -1,16 +1,16 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.compaction;
 
 /**
  * Computes the delay between rereads of a compacted partition. A reread fetches the partition again
  * to find the records that compaction removed. The delay doubles after each reread that finds none.
  * All delays are multiples of the interval at which Whence checks for compaction. Not thread-safe.
  */
-final class RereadBackoff {
+public final class RereadBackoff {
   /**
    * The maximum delay. With the default check interval, this limit allows nine rereads on the first
    * day and five per day afterwards.
    */
-  static final int MAX_INTERVALS = 64;
+  public static final int MAX_INTERVALS = 64;
 
   /**
    * The initial delay for a busy partition, which is a partition that is being written to. It

@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.admin;
 
 import io.whence.kafka.AdminResults;
 import io.whence.kafka.KafkaFailureText;
@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * status. A topic keeps its last known policy while DescribeConfigs fails. Only one thread may
  * poll; any thread may read.
  */
-final class CleanupPolicies {
+public final class CleanupPolicies {
   private final KafkaAdmin admin;
   private final Duration interval;
   private final Set<FollowedPartition> polledReplicas = new HashSet<>();
@@ -34,7 +34,7 @@ final class CleanupPolicies {
 
   private long lastFullPollNanos = System.nanoTime();
 
-  CleanupPolicies(KafkaAdmin admin, Duration interval) {
+  public CleanupPolicies(KafkaAdmin admin, Duration interval) {
     this.admin = admin;
     this.interval = interval;
   }
@@ -43,7 +43,7 @@ final class CleanupPolicies {
    * Reads the cleanup policy for each replica that has not been polled yet. Once per interval, the
    * policy is read again for all replicas.
    */
-  void poll(List<FollowedPartition> replicas) throws InterruptedException {
+  public void poll(List<FollowedPartition> replicas) throws InterruptedException {
     long nowNanos = System.nanoTime();
     if (nowNanos - lastFullPollNanos >= interval.toNanos()) {
       lastFullPollNanos = nowNanos;
@@ -68,7 +68,7 @@ final class CleanupPolicies {
     }
   }
 
-  static boolean isCompacted(Map<String, String> config) {
+  public static boolean isCompacted(Map<String, String> config) {
     return Stream.of(config.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").split(","))
         .anyMatch(each -> each.strip().equals(TopicConfig.CLEANUP_POLICY_COMPACT));
   }
@@ -106,11 +106,11 @@ final class CleanupPolicies {
    * Returns whether compaction is disabled for a replica's topic, according to the last known
    * policy.
    */
-  boolean isCompactionDisabled(FollowedPartition replica) {
+  public boolean isCompactionDisabled(FollowedPartition replica) {
     return !compactedByTopic.getOrDefault(replica.topicId(), true);
   }
 
-  List<String> warnings() {
+  public List<String> warnings() {
     return failures.entrySet().stream()
         .map(
             failure ->

@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.compaction;
 
 import com.google.common.collect.Maps;
 import io.whence.kafka.AdminResults;
@@ -7,7 +7,9 @@ import io.whence.kafka.KafkaFailureText;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.KafkaAdmin.LeaderSize;
+import io.whence.source.kafka.admin.CleanupPolicies;
+import io.whence.source.kafka.admin.KafkaAdmin;
+import io.whence.source.kafka.admin.KafkaAdmin.LeaderSize;
 import io.whence.source.kafka.replica.FetchProgress;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.LeaderOffset;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only one thread may run the rounds; any thread may read the warnings.
  */
-final class CompactionChecks {
+public final class CompactionChecks {
   /**
    * How long to wait for the replicas to fetch the records that were produced while the log sizes
    * were being measured.
@@ -92,7 +94,7 @@ final class CompactionChecks {
     }
   }
 
-  CompactionChecks(
+  public CompactionChecks(
       KafkaAdmin admin,
       CleanupPolicies policies,
       CompactionFetcher fetcher,
@@ -106,7 +108,7 @@ final class CompactionChecks {
   }
 
   /** Checks the replicas that are due. */
-  void run(List<FollowedPartition> replicas) throws InterruptedException {
+  public void run(List<FollowedPartition> replicas) throws InterruptedException {
     List<FollowedPartition> due = dueReplicas(replicas);
     if (due.isEmpty()) {
       return;
@@ -309,11 +311,11 @@ final class CompactionChecks {
    * Returns the error message of the last DescribeLogDirs request. Returns empty if the request
    * succeeded or there are no compacted partitions.
    */
-  Optional<String> sizeFailure() {
+  public Optional<String> sizeFailure() {
     return states.isEmpty() ? Optional.empty() : Optional.ofNullable(sizeFailure);
   }
 
-  List<String> warnings() {
+  public List<String> warnings() {
     List<String> all = new ArrayList<>();
     states.forEach(
         (replica, state) -> {

@@ -1,6 +1,6 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.compaction;
 
-import io.whence.source.kafka.KafkaAdmin.LeaderSize;
+import io.whence.source.kafka.admin.KafkaAdmin.LeaderSize;
 import io.whence.source.kafka.replica.FetchProgress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.compaction;
 
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.KafkaFailureText;
@@ -9,6 +9,7 @@ import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
 import io.whence.remote.FetchedBatches;
+import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * connection per leader and respects the source's bandwidth limit. Not thread-safe, except for
  * {@link #stop}.
  */
-final class CompactionFetcher {
+public final class CompactionFetcher {
   private static final int PARTITION_FETCH_BYTES = 1 << 20;
   private static final int BATCH_FETCH_BYTES = 16 << 20;
 
@@ -58,7 +59,7 @@ final class CompactionFetcher {
 
   private long resumeNanos = System.nanoTime();
 
-  CompactionFetcher(Brokers leaders, KafkaAdmin admin, Bandwidth bandwidth) {
+  public CompactionFetcher(Brokers leaders, KafkaAdmin admin, Bandwidth bandwidth) {
     this.leaders = leaders;
     this.admin = admin;
     this.bandwidth = bandwidth;
@@ -209,7 +210,7 @@ final class CompactionFetcher {
     return new CancellationException("interrupted");
   }
 
-  void stop() {
+  public void stop() {
     stopped.countDown();
   }
 }

@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

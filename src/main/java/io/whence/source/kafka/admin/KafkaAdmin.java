@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.admin;
 
 import com.google.common.collect.Maps;
 import io.whence.kafka.AdminResults;
@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the admin client requests of a Kafka source, each with a timeout. A method that returns
  * futures does not block; {@link #await} waits for them. Thread-safe.
  */
-final class KafkaAdmin implements Leaders, AutoCloseable {
+public final class KafkaAdmin implements Leaders, AutoCloseable {
   private final ClientFactory clients;
   private final ReconnectingAdmin admin;
   private final int timeoutMs;
@@ -66,7 +66,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
-  KafkaAdmin(ClientFactory clients, Duration requestTimeout) {
+  public KafkaAdmin(ClientFactory clients, Duration requestTimeout) {
     this.clients = clients;
     timeoutMs = Math.toIntExact(requestTimeout.toMillis());
     admin =
@@ -75,7 +75,8 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
   }
 
   /** Adds default timeouts to the operator's settings. */
-  static Map<String, Object> settings(Map<String, Object> configured, Duration requestTimeout) {
+  public static Map<String, Object> settings(
+      Map<String, Object> configured, Duration requestTimeout) {
     Map<String, Object> settings = new HashMap<>();
     ClientTimeouts.addDefaults(settings, configured, requestTimeout);
     // Kafka rejects a default.api.timeout.ms below request.timeout.ms, so set the API timeout only
@@ -94,8 +95,8 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
    *
    * @param asOfNanos the {@link System#nanoTime} at which the request was sent
    */
-  record Topic(TopicId id, int partitionCount, long asOfNanos) {
-    Topic(TopicId id, int partitionCount) {
+  public record Topic(TopicId id, int partitionCount, long asOfNanos) {
+    public Topic(TopicId id, int partitionCount) {
       this(id, partitionCount, System.nanoTime());
     }
 
@@ -104,7 +105,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
     }
   }
 
-  CompletableFuture<Set<String>> topicNames() {
+  public CompletableFuture<Set<String>> topicNames() {
     return admin
         .client()
         .listTopics(new ListTopicsOptions().timeoutMs(timeoutMs))
@@ -114,7 +115,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
   }
 
   /** Describes topics by name. A topic that does not exist or is internal gets an empty result. */
-  Map<String, CompletableFuture<Optional<Topic>>> topics(Collection<String> names) {
+  public Map<String, CompletableFuture<Optional<Topic>>> topics(Collection<String> names) {
     long sentNanos = System.nanoTime();
     return Map.copyOf(
         Maps.transformValues(
@@ -136,7 +137,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
    * Lists the topics that match the filter. Topics that this client is not authorized to describe
    * are omitted.
    */
-  Map<String, Topic> topics(TopicFilter filter)
+  public Map<String, Topic> topics(TopicFilter filter)
       throws InterruptedException, ExecutionException, TimeoutException {
     ListTopicsOptions options = new ListTopicsOptions().listInternal(true).timeoutMs(timeoutMs);
     Set<String> names = filter.select(get(admin.client().listTopics(options).listings()));
@@ -181,7 +182,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
    * Waits for one offset per partition, and omits failures, such as an unreachable leader or an
    * {@link OffsetSpec} that the broker does not support. Every partition must have a leader.
    */
-  Map<TopicPartition, LeaderOffset> awaitOffsets(
+  public Map<TopicPartition, LeaderOffset> awaitOffsets(
       Set<TopicPartition> partitions, Function<TopicPartition, OffsetSpec> spec)
       throws InterruptedException {
     return await(
@@ -239,7 +240,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
   }
 
   /** Waits for the leader ID of each partition that has one and whose topic can be described. */
-  Map<TopicPartition, Integer> awaitLeaders(Set<TopicPartition> partitions)
+  public Map<TopicPartition, Integer> awaitLeaders(Set<TopicPartition> partitions)
       throws InterruptedException {
     Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     Map<TopicPartition, Integer> leaders = new HashMap<>();
@@ -252,7 +253,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
   }
 
   /** Returns the settings of topics, keyed by Kafka's setting names. */
-  Map<String, CompletableFuture<Map<String, String>>> configs(
+  public Map<String, CompletableFuture<Map<String, String>>> configs(
       Collection<String> topics, Duration timeout) {
     if (topics.isEmpty()) {
       return Map.of();
@@ -278,7 +279,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
   }
 
   /** Returns the producers that the partitions' leaders still remember. */
-  Map<TopicPartition, CompletableFuture<List<ProducerState>>> producers(
+  public Map<TopicPartition, CompletableFuture<List<ProducerState>>> producers(
       Set<TopicPartition> partitions, Duration timeout) {
     DescribeProducersResult result =
         admin
@@ -292,10 +293,10 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
   }
 
   /** The size of a partition's log on its leader. */
-  record LeaderSize(int leaderId, long sizeBytes) {}
+  public record LeaderSize(int leaderId, long sizeBytes) {}
 
   /** Waits for the sizes of logs on their leaders. Partitions without a leader are omitted. */
-  AdminResults<TopicPartition, LeaderSize> awaitSizes(Set<TopicPartition> partitions)
+  public AdminResults<TopicPartition, LeaderSize> awaitSizes(Set<TopicPartition> partitions)
       throws InterruptedException {
     Map<TopicPartition, Integer> leaders = awaitLeaders(partitions);
     AdminResults<TopicPartition, LeaderSize> sizes =
@@ -322,7 +323,7 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
   }
 
   /** Waits longer than the admin client's own timeout, so that the client's error is reported. */
-  <K, V> AdminResults<K, V> await(Map<K, CompletableFuture<V>> responses)
+  public <K, V> AdminResults<K, V> await(Map<K, CompletableFuture<V>> responses)
       throws InterruptedException {
     return AdminResults.await(responses, Deadline.in(timeout().multipliedBy(2)));
   }
@@ -367,15 +368,15 @@ final class KafkaAdmin implements Leaders, AutoCloseable {
         || failure instanceof AuthorizationException;
   }
 
-  ClientFactory clients() {
+  public ClientFactory clients() {
     return clients;
   }
 
-  ReconnectingAdmin client() {
+  public ReconnectingAdmin client() {
     return admin;
   }
 
-  Duration timeout() {
+  public Duration timeout() {
     return Duration.ofMillis(timeoutMs);
   }
 

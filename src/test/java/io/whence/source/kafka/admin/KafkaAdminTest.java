@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
