@@ -2,7 +2,6 @@ package io.whence.cli;
 
 import io.whence.cli.export.ExportCommand;
 import io.whence.cli.export.ReadCommand;
-import io.whence.cli.export.ReplayCommand;
 import io.whence.cli.group.CommitCommand;
 import io.whence.cli.group.GroupsCommand;
 import io.whence.cli.group.LagCommand;
@@ -17,6 +16,7 @@ import io.whence.cli.output.HelpLayout;
 import io.whence.cli.policy.PolicyCommand;
 import io.whence.cli.profile.ProfileSelection;
 import io.whence.cli.profile.ProfilesCommand;
+import io.whence.cli.replay.ReplayCommand;
 import io.whence.cli.serverless.KafkaClassLoading;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;

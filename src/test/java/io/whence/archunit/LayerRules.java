@@ -63,7 +63,9 @@ class LayerRules {
       source.kafka.index: source.kafka.replica
       source.kafka.membership: cluster kafka log.file
       source.kafka.write: source.kafka.replica kafka.protocol.produce
-      source.kafka: source.kafka.write source.kafka.index source.kafka.membership kafka.protocol.lookup kafka.protocol.read kafka.protocol.probe
+      source.kafka.admin: source.kafka.replica
+      source.kafka.compaction: source.kafka.admin
+      source.kafka: source.kafka.compaction source.kafka.write source.kafka.index source.kafka.membership kafka.protocol.lookup kafka.protocol.read kafka.protocol.probe
       commit: lookup
       commit.format: commit
       commit.rules: commit.format
@@ -103,10 +105,11 @@ class LayerRules {
       cli.csv: cli.output text
       cli.group: cli.options cli.csv
       cli.export: cli.options cli.csv
+      cli.replay: cli.export
       cli.histogram: cli.options cli.csv
       cli.policy: cli.output auth
       cli.profile: cli.options text
-      cli: cli.profile cli.export cli.group cli.histogram cli.policy
+      cli: cli.profile cli.replay cli.group cli.histogram cli.policy
       cli.demo: cli
       """;
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** A text representation of bytes. Integers are big-endian, as in Kafka's serializers. */
-enum ByteFormat {
+public enum ByteFormat {
   TEXT("text"),
   LONG("a 64-bit integer"),
   INT("a 32-bit integer"),
@@ -47,7 +47,7 @@ enum ByteFormat {
    * @throws IllegalArgumentException if the text is invalid, with a message such as "expected
    *     base64"
    */
-  ByteString parse(String text) {
+  public ByteString parse(String text) {
     String token = text.strip();
     try {
       return switch (this) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The command-line options that control how keys and values are decoded. Populated by picocli. */
-final class DecodeOptions {
+public final class DecodeOptions {
   @Option(
       names = "--decode",
       description = "Decode Schema Registry Avro, Protobuf and JSON Schema data as JSON.")
@@ -105,7 +105,7 @@ final class DecodeOptions {
    * @param eventTimeNeedsDecoding whether {@code --event-time} reads a timestamp from the record's
    *     key or value
    */
-  Client connect(ServerOptions server, boolean eventTimeNeedsDecoding) {
+  public Client connect(ServerOptions server, boolean eventTimeNeedsDecoding) {
     if (registry != null && !decodes() && !eventTimeNeedsDecoding) {
       throw new BadInputException(
           "--schema-registry",

@@ -32,11 +32,11 @@ import java.util.function.ToLongFunction;
  * normally reads those offsets too. A <em>bounded</em> export skips them, at the risk of missing
  * late records. Not thread-safe.
  */
-final class ExportPlan {
+public final class ExportPlan {
   /**
    * The unsearched offsets before the resolved ranges. The export reads them to find late records.
    */
-  final List<ExportRange> unsearchedBefore = new ArrayList<>();
+  public final List<ExportRange> unsearchedBefore = new ArrayList<>();
 
   /** The offset ranges that the server resolved the window to. */
   final List<ExportRange> ranges = new ArrayList<>();
@@ -44,7 +44,7 @@ final class ExportPlan {
   /**
    * The unsearched offsets after the resolved ranges. The export reads them to find late records.
    */
-  final List<ExportRange> unsearchedAfter = new ArrayList<>();
+  public final List<ExportRange> unsearchedAfter = new ArrayList<>();
 
   /** Offsets at or above the last stable offset, which a read-committed export cannot print. */
   final List<ExportRange> unstableRanges = new ArrayList<>();
@@ -62,22 +62,22 @@ final class ExportPlan {
   private final UntimedRecords untimed = new UntimedRecords();
 
   /** Collects the errors of the topics and partitions that could not be resolved. */
-  final Tally tally = new Tally();
+  public final Tally tally = new Tally();
 
-  final long fromMs;
-  final long toMs;
+  public final long fromMs;
+  public final long toMs;
 
   /**
    * The record fields from which the event time (a timestamp in the key, value or a header) is
    * read. Empty if the window applies to Kafka's record timestamps.
    */
-  final Set<String> eventTimeFields = new TreeSet<>();
+  public final Set<String> eventTimeFields = new TreeSet<>();
 
   /** Whether the window applies to an event time for which the server has no index. */
   boolean unindexedEventTime;
 
   /** Offsets that could contain late records, but that a bounded export does not read. */
-  final List<ExportRange> skippedRanges = new ArrayList<>();
+  public final List<ExportRange> skippedRanges = new ArrayList<>();
 
   /** The server's estimate of the average bytes per offset, keyed by partition. */
   private final Map<ExportRange, Double> bytesPerOffset = new HashMap<>();
@@ -91,7 +91,7 @@ final class ExportPlan {
   }
 
   /** Returns a map key for the range's partition: a copy of the range with its offsets cleared. */
-  static ExportRange partitionKey(ExportRange range) {
+  public static ExportRange partitionKey(ExportRange range) {
     return range.toBuilder().clearStartOffset().clearEndOffset().clearLastLeaderEpoch().build();
   }
 
@@ -105,7 +105,7 @@ final class ExportPlan {
   }
 
   /** Returns " by event time FIELD", or an empty string for record timestamps. */
-  String eventTimeSuffix() {
+  public String eventTimeSuffix() {
     return eventTimeFields.isEmpty()
         ? ""
         : " by event time " + String.join(" and ", eventTimeFields);
@@ -212,7 +212,7 @@ final class ExportPlan {
    * Merges {@link #unsearchedBefore}, {@link #ranges} and {@link #unsearchedAfter} into one range
    * per partition.
    */
-  List<ExportRange> mergedRanges() {
+  public List<ExportRange> mergedRanges() {
     Map<ExportRange, ExportRange> merged = new LinkedHashMap<>();
     for (List<ExportRange> list : List.of(unsearchedBefore, ranges, unsearchedAfter)) {
       for (ExportRange range : list) {

@@ -5,7 +5,7 @@ import io.whence.cli.output.Plurals;
 import java.util.concurrent.TimeUnit;
 
 /** A progress line that is updated a few times per second. Not thread-safe. */
-final class ExportProgress {
+public final class ExportProgress {
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long THROTTLE_WARNING_MS = 1_000;
   private static final int BAR_COLUMNS = 20;
@@ -16,12 +16,12 @@ final class ExportProgress {
   private boolean visible;
   private long throttledMs;
 
-  ExportProgress(OutputOptions output) {
+  public ExportProgress(OutputOptions output) {
     this.output = output;
     this.sharesTerminal = output.isTerminal();
   }
 
-  void show(long records, double fraction) {
+  public void show(long records, double fraction) {
     if (System.nanoTime() - lastUpdateNanos >= INTERVAL_NANOS) {
       int filled = (int) (fraction * BAR_COLUMNS);
       String bar = "[" + "#".repeat(filled) + "-".repeat(BAR_COLUMNS - filled) + "] ";
@@ -48,7 +48,7 @@ final class ExportProgress {
     }
   }
 
-  void erase() {
+  public void erase() {
     if (visible) {
       output.progress("");
       visible = false;

@@ -28,7 +28,7 @@ import java.util.Set;
  * that position, so the call fails if Kafka has replaced records that were already read. Not
  * thread-safe.
  */
-final class ExportReader {
+public final class ExportReader {
   private static final Set<Status.Code> RESUMABLE =
       EnumSet.of(
           Status.Code.DEADLINE_EXCEEDED,
@@ -54,7 +54,7 @@ final class ExportReader {
   private double totalOffsets;
   private double offsetsRead;
 
-  ExportReader(
+  public ExportReader(
       Client client, RecordSink sink, Flushable output, ExportProgress progress, long limit) {
     this.client = client;
     this.sink = sink;
@@ -63,7 +63,7 @@ final class ExportReader {
     this.limit = limit;
   }
 
-  long records() {
+  public long records() {
     return records;
   }
 
@@ -72,16 +72,16 @@ final class ExportReader {
   }
 
   /** Warns about records to which a filter could not be applied, or that had no event time. */
-  void reportOmissions(ExportRecordsRequest baseRequest, OutputOptions warnings) {
+  public void reportOmissions(ExportRecordsRequest baseRequest, OutputOptions warnings) {
     tally.reportOmissions(baseRequest, warnings);
   }
 
-  boolean reachedLimit() {
+  public boolean reachedLimit() {
     return records >= limit;
   }
 
   /** Passes each matching record of the ranges to the sink exactly once, up to the limit. */
-  void read(ExportRecordsRequest baseRequest, List<ExportRange> ranges)
+  public void read(ExportRecordsRequest baseRequest, List<ExportRange> ranges)
       throws IOException, InterruptedException {
     ranges.stream().map(this::continued).forEach(unreadRanges::add);
     totalOffsets =

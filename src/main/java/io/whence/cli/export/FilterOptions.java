@@ -14,10 +14,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that select records by their contents. Populated by picocli. */
-final class FilterOptions {
+public final class FilterOptions {
   private static final int EXAMPLE_COLUMNS = 100;
 
-  @Mixin final DecodeOptions decoding = new DecodeOptions();
+  @Mixin public final DecodeOptions decoding = new DecodeOptions();
 
   @Option(
       names = "--key",
@@ -52,11 +52,11 @@ final class FilterOptions {
           "Type of the --header values, as for --key-format. With NAME, applies to that header only. Repeatable.")
   private List<String> headerFormats = List.of();
 
-  boolean hasKey() {
+  public boolean hasKey() {
     return key != null;
   }
 
-  boolean hasKeyOrValueFilter() {
+  public boolean hasKeyOrValueFilter() {
     return key != null || hasValueFilter();
   }
 

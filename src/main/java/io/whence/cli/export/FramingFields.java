@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** The fields of a decoded export with which a replay restores the framing of a key or value. */
-final class FramingFields {
+public final class FramingFields {
   private static final Pattern FRAMING_HEADER =
       Pattern.compile("__(key|value)_schema_id|apicurio\\..*");
 
@@ -43,26 +43,26 @@ final class FramingFields {
   }
 
   /** Returns the prefix of a key or value whose line has no prefix field. */
-  static ByteString impliedPrefix(String name, int schemaId, List<RecordHeader> headers) {
+  public static ByteString impliedPrefix(String name, int schemaId, List<RecordHeader> headers) {
     return schemaId == 0 || has(headers, "__" + name + "_schema_id")
         ? ByteString.EMPTY
         : usualPrefix(schemaId);
   }
 
   /** Returns whether a header holds the schema ID of the "key" or "value". */
-  static boolean hasSchemaHeader(String name, List<RecordHeader> headers) {
+  public static boolean hasSchemaHeader(String name, List<RecordHeader> headers) {
     return has(headers, "__" + name + "_schema_id")
         || has(headers, "apicurio." + name + ".globalId")
         || has(headers, "apicurio." + name + ".contentId");
   }
 
   /** Returns whether a nonempty key or value has a schema header, or begins like a schema ID. */
-  static boolean isFramed(String name, ByteString data, List<RecordHeader> headers) {
+  public static boolean isFramed(String name, ByteString data, List<RecordHeader> headers) {
     return hasSchemaHeader(name, headers) || (data.size() > Integer.BYTES && data.byteAt(0) == 0);
   }
 
   /** Returns whether a header describes how the key or value is encoded. */
-  static boolean isFraming(RecordHeader header) {
+  public static boolean isFraming(RecordHeader header) {
     return header.hasValue() && FRAMING_HEADER.matcher(header.getKey()).matches();
   }
 

@@ -8,7 +8,7 @@ import java.io.IOException;
  * Receives exported records. Each range has the leader epoch, if known, with which a later call
  * resumes after that record or at that offset.
  */
-interface RecordSink {
+public interface RecordSink {
   void accept(ExportRange range, ReadRecord record) throws IOException;
 
   /**

@@ -36,14 +36,14 @@ import picocli.CommandLine.Spec;
  * window's offset range because its timestamp is out of order. A <em>bounded result</em> may omit
  * late records. Not thread-safe.
  */
-final class Selection {
+public final class Selection {
   /** The number of records that are sampled to explain an empty result. */
   private static final int SAMPLE_RECORDS = 20;
 
-  @Mixin final QueryOptions query = new QueryOptions();
+  @Mixin public final QueryOptions query = new QueryOptions();
   @Mixin private WindowOptions windowOptions = new WindowOptions();
   @Mixin final TimeOptions times = new TimeOptions();
-  @Mixin final FilterOptions filters = new FilterOptions();
+  @Mixin public final FilterOptions filters = new FilterOptions();
   @Mixin private SearchOptions search = new SearchOptions();
 
   @Spec(Spec.Target.MIXEE)
@@ -71,16 +71,16 @@ final class Selection {
   private long limit = Long.MAX_VALUE;
 
   /** Opens a connection, with a Schema Registry if the options require decoding. */
-  Client connect(ServerOptions server) {
+  public Client connect(ServerOptions server) {
     return filters.decoding.connect(server, search.readsPayloads());
   }
 
-  long limit() {
+  public long limit() {
     return limit;
   }
 
   /** Validates the options without contacting the server, and returns the time window. */
-  Window validate() {
+  public Window validate() {
     requireAtLeast("--limit", limit, 1);
     requireAtLeast("--last", Objects.requireNonNullElse(last, 1L), 1);
     requireAtLeast("--from-offset", startOffset(), 0);
@@ -112,7 +112,7 @@ final class Selection {
   }
 
   /** Determines the offsets to read, and warns about any records that the plan may omit. */
-  ExportPlan plan(Client client, String source, IsolationLevel isolation, Window window)
+  public ExportPlan plan(Client client, String source, IsolationLevel isolation, Window window)
       throws IOException, InterruptedException {
     ResolveWindowRequest.Builder request =
         ResolveWindowRequest.newBuilder()
@@ -152,7 +152,8 @@ final class Selection {
   /**
    * Returns an ExportRecords request for the given time window. The caller adds the offset ranges.
    */
-  ExportRecordsRequest request(String source, IsolationLevel isolation, long fromMs, long toMs) {
+  public ExportRecordsRequest request(
+      String source, IsolationLevel isolation, long fromMs, long toMs) {
     ExportRecordsRequest.Builder request =
         filters
             .request()
@@ -232,7 +233,7 @@ final class Selection {
    * Prints how much data the search for late (out-of-order) records will read, and the options that
    * reduce it.
    */
-  void announceSearch(ExportPlan plan, List<ExportRange> ranges) {
+  public void announceSearch(ExportPlan plan, List<ExportRange> ranges) {
     if (!ranges.isEmpty()) {
       output()
           .warn(
@@ -247,7 +248,7 @@ final class Selection {
    * Returns the partitions in which an open transaction blocks the export, because a matching
    * record is at or above the last stable offset.
    */
-  PartitionSet partitionsBlockedByTransactions(
+  public PartitionSet partitionsBlockedByTransactions(
       Client client, ExportRecordsRequest request, ExportPlan plan)
       throws IOException, InterruptedException {
     PartitionSet blockedPartitions = new PartitionSet();
@@ -262,7 +263,7 @@ final class Selection {
     return blockedPartitions;
   }
 
-  static String describeBlockedPartitions(PartitionSet blockedPartitions) {
+  public static String describeBlockedPartitions(PartitionSet blockedPartitions) {
     return "an open transaction holds back records in "
         + blockedPartitions
         + "; retry after it ends, or use --isolation-level read_uncommitted instead";
@@ -272,7 +273,7 @@ final class Selection {
    * Reports that the reader found no record. Adds a hint if the encoding of the keys, values or
    * headers prevents the filters from matching.
    */
-  void reportNoMatch(
+  public void reportNoMatch(
       Client client, ExportRecordsRequest request, List<ExportRange> ranges, ExportReader reader)
       throws IOException, InterruptedException {
     reader.tally().reportNoMatch(request, output());

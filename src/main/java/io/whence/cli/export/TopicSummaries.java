@@ -8,17 +8,17 @@ import io.whence.v1.TopicSummary;
  * Requests topic summaries. Each DescribeTopic call names only a partition that cannot exist, which
  * keeps the response small and waits for no leader.
  */
-final class TopicSummaries {
+public final class TopicSummaries {
   private TopicSummaries() {}
 
-  static DescribeTopicRequest.Builder request(String source, String topic) {
+  public static DescribeTopicRequest.Builder request(String source, String topic) {
     return DescribeTopicRequest.newBuilder()
         .setSource(source)
         .setTopic(topic)
         .addPartitions(Integer.MAX_VALUE);
   }
 
-  static TopicSummary of(Client client, String source, String topic) {
+  public static TopicSummary of(Client client, String source, String topic) {
     return client.log(log -> log.describeTopic(request(source, topic).build())).getTopic();
   }
 }

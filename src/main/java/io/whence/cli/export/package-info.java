@@ -1,5 +1,5 @@
 /**
- * The commands that print records and copy them to another topic.
+ * The commands that select and print records.
  *
  * <p>Entry point: {@link io.whence.cli.export.ExportCommand}.
  */

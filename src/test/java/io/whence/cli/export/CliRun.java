@@ -14,12 +14,12 @@ import java.util.List;
 import picocli.CommandLine;
 
 /** The result of a command that ran in this process. */
-record CliRun(int exitCode, String out, String err) {
-  static CliRun of(String line) {
+public record CliRun(int exitCode, String out, String err) {
+  public static CliRun of(String line) {
     return of(line, new ByteArrayOutputStream());
   }
 
-  static CliRun of(String line, OutputStream out) {
+  public static CliRun of(String line, OutputStream out) {
     StringWriter err = new StringWriter();
     CommandLine command =
         line.startsWith("export ")
@@ -40,7 +40,7 @@ record CliRun(int exitCode, String out, String err) {
         err.toString());
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     assertThat(exitCode).as("%s", this).isEqualTo(out.isEmpty() ? 4 : 0);
     return out.lines().toList();
   }
@@ -58,7 +58,7 @@ record CliRun(int exitCode, String out, String err) {
         .toList();
   }
 
-  void assertFailed(int code, String... messages) {
+  public void assertFailed(int code, String... messages) {
     assertThat(err).contains(messages);
     assertThat(exitCode).as(err).isEqualTo(code);
   }

@@ -35,11 +35,11 @@ import org.apache.kafka.common.utils.Utils;
  * A Kafka broker with unlimited retention, and helpers that write and read it with Kafka's own
  * clients.
  */
-final class RecordsCluster implements AutoCloseable {
+public final class RecordsCluster implements AutoCloseable {
   private final KafkaBroker broker;
-  final Admin admin;
+  public final Admin admin;
 
-  RecordsCluster() {
+  public RecordsCluster() {
     this(Map.of("log.retention.ms", "-1"));
   }
 
@@ -49,7 +49,7 @@ final class RecordsCluster implements AutoCloseable {
   }
 
   /** Starts a broker that allows everything except what {@link #deny} forbids. */
-  static RecordsCluster withAcls() {
+  public static RecordsCluster withAcls() {
     return new RecordsCluster(
         Map.of(
             "log.retention.ms", "-1",
@@ -61,7 +61,7 @@ final class RecordsCluster implements AutoCloseable {
    * Starts a broker that advertises the link's port, so that the link can count all downloaded
    * bytes.
    */
-  RecordsCluster(SlowLink link) {
+  public RecordsCluster(SlowLink link) {
     broker =
         KafkaBroker.start(
             Map.of(
@@ -73,16 +73,16 @@ final class RecordsCluster implements AutoCloseable {
     admin = broker.admin();
   }
 
-  String address() {
+  public String address() {
     return broker.bootstrapServers();
   }
 
-  void create(String topic, int partitions, Map<String, String> config) {
+  public void create(String topic, int partitions, Map<String, String> config) {
     KafkaTopics.create(admin, new NewTopic(topic, partitions, (short) 1).configs(config));
   }
 
   /** Forbids one operation on a topic for all clients. */
-  void deny(String topic, AclOperation operation) throws Exception {
+  public void deny(String topic, AclOperation operation) throws Exception {
     ResourcePattern resource = new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL);
     AclBinding allow =
         new AclBinding(
@@ -103,26 +103,26 @@ final class RecordsCluster implements AutoCloseable {
   }
 
   /** Replaces a topic with an empty one of one partition. */
-  void recreate(String topic) throws Exception {
+  public void recreate(String topic) throws Exception {
     admin.deleteTopics(List.of(topic)).all().get();
     await().until(() -> !admin.listTopics().names().get().contains(topic));
     create(topic, 1, Map.of());
   }
 
-  KafkaProducer<byte[], byte[]> producer(Map<String, Object> extra) {
+  public KafkaProducer<byte[], byte[]> producer(Map<String, Object> extra) {
     Map<String, Object> settings = new HashMap<>(extra);
     settings.put("bootstrap.servers", address());
     return KafkaProducers.create(settings, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  void send(List<ProducerRecord<byte[], byte[]>> records) {
+  public void send(List<ProducerRecord<byte[], byte[]>> records) {
     try (var producer = producer(Map.of())) {
       records.forEach(producer::send);
     }
   }
 
   /** Returns the committed records, by partition and offset. */
-  List<ConsumerRecord<byte[], byte[]>> read(String topic) {
+  public List<ConsumerRecord<byte[], byte[]>> read(String topic) {
     Map<String, Object> settings =
         Map.of(
             "bootstrap.servers",

@@ -1,0 +1,73 @@
+package io.whence.cli.replay;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.whence.cli.replay.ReplayEncoder.ValueForm;
+import io.whence.v1.PartitionDescription;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.ReadResponse;
+import io.whence.v1.RecordData;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ValueFormCheckTest {
+  private static final ByteString FRAMED = ByteString.fromHex("000000000702");
+  private static final ByteString TEXT = ByteString.copyFromUtf8("account-7");
+
+  @Test
+  void editedTombstoneAmongDecodedValues_isRejectedWithItsLine() {
+    ValueFormCheck check = new ValueFormCheck(() -> new KeySample(1));
+    check.add(line(1, TEXT), "dlq", ValueForm.PLAIN_DOCUMENT);
+    check.add(line(2, TEXT), "other", ValueForm.SCHEMA_DOCUMENT);
+
+    assertThatThrownBy(() -> check.add(line(3, TEXT), "dlq", ValueForm.SCHEMA_DOCUMENT))
+        .hasMessageStartingWith("line 1: the value has no schema ID, unlike others in the file");
+  }
+
+  @Test
+  void documentWithoutSchemaId_isRejectedOnlyIfTheDestinationUsesSchemas() {
+    assertThatThrownBy(() -> into(TEXT, FRAMED).add(line(1, TEXT), "dlq", ValueForm.PLAIN_DOCUMENT))
+        .hasMessageContaining("the value has no schema ID, unlike those in the destination");
+    assertThatCode(
+            () -> {
+              into(TEXT, TEXT).add(line(1, TEXT), "dlq", ValueForm.PLAIN_DOCUMENT);
+              into(TEXT, FRAMED).add(line(1, TEXT), "dlq", ValueForm.BYTES);
+            })
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void keyThatLostItsSchemaId_isRejectedOnlyIfTheDestinationsKeysHaveOne() {
+    assertThatThrownBy(
+            () -> into(FRAMED, FRAMED).add(line(1, TEXT), "dlq", ValueForm.SCHEMA_DOCUMENT))
+        .hasMessageContaining("the key has no schema ID");
+    assertThatCode(
+            () -> {
+              into(TEXT, FRAMED).add(line(1, TEXT), "dlq", ValueForm.SCHEMA_DOCUMENT);
+              into(FRAMED, FRAMED).add(line(1, FRAMED), "dlq", ValueForm.SCHEMA_DOCUMENT);
+            })
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void singleUuidFieldAmongDocuments_isRejectedAsAmbiguous() {
+    ValueFormCheck check = into(TEXT, TEXT);
+    check.add(line(1, TEXT), "dlq", ValueForm.PLAIN_DOCUMENT);
+
+    assertThatThrownBy(() -> check.add(line(2, TEXT), "dlq", ValueForm.TYPED_BYTES))
+        .hasMessageStartingWith("line 2: the value can be a document or a notation for bytes");
+  }
+
+  private static ValueFormCheck into(ByteString key, ByteString value) {
+    var partition = PartitionDescription.newBuilder().setHighWatermark(1).build();
+    var records =
+        ReadResponse.newBuilder().addRecords(ReadRecord.newBuilder().setKey(key).setValue(value));
+    return new ValueFormCheck(() -> KeySample.take(List.of(partition), request -> records.build()));
+  }
+
+  private static ReplayRecord line(int number, ByteString key) {
+    return new ReplayRecord(0, RecordData.newBuilder().setKey(key).build(), "line " + number);
+  }
+}
