@@ -12,6 +12,7 @@ import io.whence.testkit.FreePorts;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.Kustomize;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import java.io.IOException;
@@ -148,7 +149,7 @@ class KustomizeOverlaysIT {
     Files.createFile(mount(manifests, "kafka-client").resolve("client.properties"));
     int port = FreePorts.next();
 
-    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+    try (KafkaBroker broker = SharedBroker.borrow();
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 1);
       try (ServerProcess server =

@@ -234,11 +234,12 @@ public final class FaultRun {
     Map<Node, Integer> rounds =
         serving.stream().collect(Collectors.toMap(node -> node, reads::cleanRounds));
     Map<Integer, Long> ends = writes.ends();
+    Random appends = new Random(random.nextLong());
     // The regular writers may be blocked on the faulty node.
     writers.await(
         "every partition acknowledges an append",
         () -> {
-          writes.append(new Random(writes.clockMs()));
+          writes.append(appends);
           return IntStream.range(0, writes.partitions())
               .allMatch(
                   number -> writes.ends().getOrDefault(number, 0L) > ends.getOrDefault(number, 0L));

@@ -6,12 +6,12 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.Release;
 import io.whence.testkit.Seeds;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -39,7 +39,7 @@ class RollingUpgradeIT {
   void nodesOnDifferentVersions_forwardLookupsAndShareOffsetCommitsAndResetPlans()
       throws Exception {
     Path previous = Release.previousJar();
-    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+    try (KafkaBroker broker = SharedBroker.borrow();
         Admin admin = broker.admin();
         Nodes nodes =
             new Nodes(

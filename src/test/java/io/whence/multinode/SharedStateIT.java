@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class SharedStateIT {
   void nodeKilled_itsResetPlansAndRequestIdsRemainUsableOnOtherNode(@TempDir Path home)
       throws Exception {
     Path policy = Files.writeString(home.resolve("policy.yaml"), POLICY);
-    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+    try (KafkaBroker broker = SharedBroker.borrow();
         Admin admin = broker.admin();
         Nodes nodes = new Nodes(List.of(), "whence.access.policy=" + policy)) {
       KafkaCoordinators.await(admin);

@@ -11,6 +11,7 @@ import io.whence.testkit.Command;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.OidcIssuer;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import java.io.IOException;
@@ -60,7 +61,7 @@ class AccessProcessIT {
             .trustManager(ca.file().toFile())
             .keyManager(app.certificate().toFile(), app.key().toFile())
             .build();
-    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+    try (KafkaBroker broker = SharedBroker.borrow();
         OidcIssuer issuer = new OidcIssuer()) {
       KafkaTopics.create(broker.admin(), "orders", 1);
       KafkaTopics.create(broker.admin(), "payroll", 1);

@@ -8,6 +8,7 @@ import io.whence.testkit.FreePorts;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ class ClusterMembersIT {
   private static final int GROUPS = 10;
 
   @TempDir private Path directory;
-  private final KafkaBroker broker = KafkaBroker.start(Map.of());
+  private final KafkaBroker broker = SharedBroker.borrow();
   private final List<ServerProcess> servers = new ArrayList<>();
 
   @BeforeEach

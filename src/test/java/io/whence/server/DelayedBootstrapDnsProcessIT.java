@@ -9,6 +9,7 @@ import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.PartitionDescription;
@@ -35,7 +36,7 @@ class DelayedBootstrapDnsProcessIT {
       throws Exception {
     Path directory = Directories.temporary("whence-late");
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
-    try (KafkaBroker broker = KafkaBroker.start(Map.of())) {
+    try (KafkaBroker broker = SharedBroker.borrow()) {
       fill(broker);
       try (ServerProcess server =
               ServerProcess.startUnready(

@@ -9,6 +9,7 @@ import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.PythonKafka;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.v1.AppliedReset;
 import io.whence.v1.ApplyResetRequest;
@@ -70,7 +71,7 @@ class KafkaConsumersProcessIT {
 
   @BeforeEach
   void start() throws Exception {
-    broker = KafkaBroker.start(Map.of());
+    broker = SharedBroker.borrow();
     try (Admin admin = broker.admin()) {
       KafkaCoordinators.await(admin);
       KafkaTopics.create(admin, TOPIC, PARTITIONS);

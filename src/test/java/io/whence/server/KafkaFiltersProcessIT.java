@@ -8,6 +8,7 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ErrorReason;
@@ -53,7 +54,7 @@ class KafkaFiltersProcessIT {
 
   @BeforeAll
   static void start() {
-    broker = KafkaBroker.start(Map.of());
+    broker = SharedBroker.borrow();
     admin = broker.admin();
     KafkaCoordinators.await(admin);
     for (String topic : List.of("orders", "hidden", "other", "__remote_log_metadata")) {

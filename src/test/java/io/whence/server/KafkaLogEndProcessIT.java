@@ -9,6 +9,7 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.v1.CommitEntry;
 import io.whence.v1.CommitOutcome;
@@ -62,7 +63,7 @@ class KafkaLogEndProcessIT {
 
   @BeforeAll
   static void start() {
-    broker = KafkaBroker.start(Map.of());
+    broker = SharedBroker.borrow();
     admin = broker.admin();
     KafkaCoordinators.await(admin);
     server =

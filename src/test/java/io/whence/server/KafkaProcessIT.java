@@ -10,6 +10,7 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.CommitOutcome;
@@ -67,7 +68,7 @@ class KafkaProcessIT {
 
   @BeforeAll
   static void startBroker() {
-    broker = KafkaBroker.start(Map.of());
+    broker = SharedBroker.borrow();
   }
 
   @AfterAll

@@ -7,6 +7,7 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaRelease;
 import io.whence.testkit.ServiceProfile;
 import io.whence.testkit.ServiceRelay;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import io.whence.v1.ListTopicsRequest;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -53,7 +53,7 @@ class ManagedServicesIT {
 
   @BeforeAll
   static void start(@TempDir Path home) throws Exception {
-    KafkaBroker broker = closeAfterAll(KafkaBroker.start(Map.of()));
+    KafkaBroker broker = closeAfterAll(SharedBroker.borrow());
     var release = new KafkaRelease(AppInfoParser.getVersion(), KafkaRelease.Setup.KRAFT);
     data = closeAfterAll(new MatrixData(release, broker.bootstrapServers()));
     data.write();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ class TopicChangesIT {
 
   @BeforeAll
   static void start() {
-    broker = KafkaBroker.start(Map.of());
+    broker = SharedBroker.borrow();
     admin = broker.admin();
     List<String> settings = new ArrayList<>();
     Map.of("earliest", "earliest", "ondemand", "on-demand", "never", "never")

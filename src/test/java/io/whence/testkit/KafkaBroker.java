@@ -50,6 +50,7 @@ public final class KafkaBroker implements AutoCloseable {
   private final KafkaSettings settings;
   private final List<String> jvmOptions;
   private ChildJvm process;
+  private boolean shared;
 
   private KafkaBroker(
       Path home, KafkaSettings settings, List<String> jvmOptions, ChildJvm process) {
@@ -152,6 +153,7 @@ public final class KafkaBroker implements AutoCloseable {
 
   /** Shuts the broker down cleanly, so that it flushes its logs and writes the shutdown marker. */
   public void stop() {
+    requireUnshared();
     if (process.process().isAlive() && !process.terminate(STOP_LIMIT)) {
       process.kill();
       throw failure("did not stop within " + STOP_LIMIT);
@@ -160,11 +162,13 @@ public final class KafkaBroker implements AutoCloseable {
 
   /** Kills the broker with SIGKILL. */
   public void kill() {
+    requireUnshared();
     process.kill();
   }
 
   /** Sends SIGSTOP. Connections stay open, but get no response. */
   public void pause() {
+    requireUnshared();
     process.signal("STOP");
   }
 
@@ -196,9 +200,28 @@ public final class KafkaBroker implements AutoCloseable {
     awaitStart();
   }
 
-  /** Kills the broker and deletes the directories that the caller did not supply. */
+  void markShared() {
+    shared = true;
+  }
+
+  private void requireUnshared() {
+    if (shared) {
+      throw new IllegalStateException("other tests share this broker; use KafkaBroker.start");
+    }
+  }
+
+  /** Destroys the broker, unless it goes back to {@link SharedBroker}. */
   @Override
   public void close() {
+    if (shared) {
+      SharedBroker.release(this);
+    } else {
+      destroy();
+    }
+  }
+
+  /** Kills the broker and deletes the directories that the caller did not supply. */
+  void destroy() {
     process.close();
     Directories.delete(home);
   }

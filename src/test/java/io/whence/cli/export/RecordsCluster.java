@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.SlowLink;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,21 +41,21 @@ public final class RecordsCluster implements AutoCloseable {
   public final Admin admin;
 
   public RecordsCluster() {
-    this(Map.of("log.retention.ms", "-1"));
+    this(SharedBroker.borrow());
   }
 
-  private RecordsCluster(Map<String, String> settings) {
-    broker = KafkaBroker.start(settings);
+  private RecordsCluster(KafkaBroker broker) {
+    this.broker = broker;
     admin = broker.admin();
   }
 
   /** Starts a broker that allows everything except what {@link #deny} forbids. */
   public static RecordsCluster withAcls() {
     return new RecordsCluster(
-        Map.of(
-            "log.retention.ms", "-1",
-            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "allow.everyone.if.no.acl.found", "true"));
+        KafkaBroker.start(
+            Map.of(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found", "true")));
   }
 
   /**

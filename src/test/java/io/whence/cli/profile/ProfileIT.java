@@ -6,6 +6,7 @@ import io.whence.cli.FakeServer;
 import io.whence.testkit.Command;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
@@ -36,7 +37,7 @@ class ProfileIT {
 
   @Test
   void brokersProfile_reachesKafka() throws Exception {
-    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+    try (KafkaBroker broker = SharedBroker.borrow();
         Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
       KafkaTopics.create(admin, "profiled", 1);
 

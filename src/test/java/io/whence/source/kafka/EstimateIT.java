@@ -27,6 +27,7 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.Seeds;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
@@ -77,7 +78,7 @@ class EstimateIT {
 
   @BeforeAll
   static void startBroker() {
-    broker = KafkaBroker.start(Map.of("log.retention.ms", "-1"));
+    broker = SharedBroker.borrow();
     admin = broker.admin();
     producer = producer(Map.of());
   }

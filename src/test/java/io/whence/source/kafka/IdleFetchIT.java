@@ -10,6 +10,7 @@ import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ class IdleFetchIT {
   void sourceWithoutDemand_fetchesRarelyUntilAQueryOrWatchArrives() throws Exception {
     FetchCounter queriedFetches = new FetchCounter();
     FetchCounter watchedFetches = new FetchCounter();
-    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+    try (KafkaBroker broker = SharedBroker.borrow();
         Admin admin = broker.admin();
         KafkaProducer<String, String> producer =
             KafkaProducers.create(

@@ -15,6 +15,7 @@ import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.SlowLink;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,7 @@ class KnownBrokersIT {
   /** Without replicas no fetcher runs, so only the topic listing can have found the broker. */
   @Test
   void bootstrapAddressUnreachable_newClientsConnectToTheKnownBrokers() throws Exception {
-    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+    try (KafkaBroker broker = SharedBroker.borrow();
         Admin admin = broker.admin();
         SlowLink bootstrap = new SlowLink();
         var producer =

@@ -9,6 +9,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.record.RecordBatch;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.SharedBroker;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ class ReplicaFetcherIT {
 
   @BeforeAll
   static void start() {
-    broker = KafkaBroker.start(Map.of());
+    broker = SharedBroker.borrow();
     topics = TestTopics.of(broker.bootstrapServers());
   }
 

@@ -19,6 +19,7 @@ import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -50,7 +51,7 @@ class RecreatedTopicIT {
 
   @BeforeAll
   static void start() {
-    broker = KafkaBroker.start(Map.of());
+    broker = SharedBroker.borrow();
     admin = broker.admin();
     writerAdmin = ReconnectingAdmin.create(RecreatedTopicIT::settings, TIMEOUT);
   }
