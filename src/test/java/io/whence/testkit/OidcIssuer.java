@@ -20,12 +20,17 @@ import java.util.function.Supplier;
 
 /** An OIDC issuer on loopback. It signs with the JDK, independently of the library under test. */
 public final class OidcIssuer implements AutoCloseable {
+  /** Generating a key takes about a second, so issuers alternate between two. */
+  private static final KeyPair[] FIRST_KEYS = new KeyPair[2];
+
+  private static int issuers;
+
   public final AtomicInteger keyDownloads = new AtomicInteger();
   private final HttpServer server;
   private volatile KeyPair keys;
 
   public OidcIssuer() throws IOException, GeneralSecurityException {
-    rotateKey();
+    keys = nextFirstKey();
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     serve(
         "/.well-known/openid-configuration",
@@ -63,9 +68,21 @@ public final class OidcIssuer implements AutoCloseable {
   }
 
   public void rotateKey() throws GeneralSecurityException {
+    keys = generateKey();
+  }
+
+  private static synchronized KeyPair nextFirstKey() throws GeneralSecurityException {
+    int index = issuers++ % FIRST_KEYS.length;
+    if (FIRST_KEYS[index] == null) {
+      FIRST_KEYS[index] = generateKey();
+    }
+    return FIRST_KEYS[index];
+  }
+
+  private static KeyPair generateKey() throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
     generator.initialize(2048);
-    keys = generator.generateKeyPair();
+    return generator.generateKeyPair();
   }
 
   /** Returns valid, mutable claims for the subject {@code alice} with the role {@code sre}. */
