@@ -64,6 +64,9 @@ final class BrokerFetchSession {
   /** The end of the backoff after a failure. No Fetch is sent before this time. */
   private long notBeforeMs;
 
+  /** The last failure of the whole session. Null if a Fetch was sent since then. */
+  private @Nullable KafkaFault sessionFault;
+
   /** The end of the delay after a small response. Only expedited Fetches are sent before it. */
   private long pausedUntilMs;
 
@@ -104,6 +107,11 @@ final class BrokerFetchSession {
     connectionFailureHandled |= partitions.isEmpty();
     partitions.add(state);
     idleUntilMs = 0;
+  }
+
+  /** Returns the failure that the session is backing off from, which can take a minute. */
+  Optional<KafkaFault> backoffCause(long nowMs) {
+    return nowMs < notBeforeMs ? Optional.ofNullable(sessionFault) : Optional.empty();
   }
 
   void remove(PartitionFetchState state) {
@@ -219,6 +227,7 @@ final class BrokerFetchSession {
   private void fail(ErrorReason reason, String message) {
     context.events().brokerFailed(context.name(), node.id(), message);
     KafkaFault fault = new KafkaFault(reason, message);
+    sessionFault = fault;
     for (PartitionFetchState state : List.copyOf(partitions)) {
       if (state.isLedBy(this)) {
         state.useLeader();
@@ -264,6 +273,7 @@ final class BrokerFetchSession {
     }
     InFlightFetch fetch = new InFlightFetch(handler, requestedPartitions, context.nanos());
     inFlight = fetch;
+    sessionFault = null;
     context.events().fetchSent(context.name(), node.id());
     client.send(node, request, budget.timeoutMs(), response -> onResponse(response, fetch));
   }

@@ -94,6 +94,10 @@ final class PartitionFetchState {
     epoch = leaderEpoch;
     // Cancel any backoff caused by the previous leader's errors.
     notBeforeMs = Math.min(notBeforeMs, nowMs);
+    leader
+        .backoffCause(nowMs)
+        .filter(cause -> !cause.reason().isRetriable())
+        .ifPresent(this::report);
   }
 
   boolean isLedBy(BrokerFetchSession candidate) {

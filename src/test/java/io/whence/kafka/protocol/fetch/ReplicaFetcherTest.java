@@ -268,4 +268,18 @@ class ReplicaFetcherTest {
 
     assertThat(feed.faults()).map(KafkaFault::reason).containsExactly(ErrorReason.UNSUPPORTED);
   }
+
+  @Test
+  void partitionAddedAfterTheVersionWasRejected_failsWithoutWaitingForTheNextAttempt() {
+    broker1.limitVersion(ApiKeys.FETCH, 11);
+    start(feed);
+    cluster.runUntil(feed::isFailing);
+    RecordingFeed added = new RecordingFeed("t", 1, id);
+
+    fetcher.follow(added);
+
+    Duration simulatedWait = cluster.runUntil(added::isFailing);
+    assertThat(simulatedWait).isLessThan(Duration.ofSeconds(2));
+    assertThat(added.faults()).isEqualTo(feed.faults());
+  }
 }
