@@ -71,6 +71,8 @@ class CommitLinearizabilityTest {
       dir.withTopic(GroupsDir.TOPIC, RandomCommits.PARTITIONS, RandomCommits.RECORDS);
       CommitTraffic traffic = new CommitTraffic(GroupsDir.START_MS, groups);
       dir.reopen(options(traffic));
+      // Random calls find a group missing only a few times in a run, depending on their order.
+      traffic.call(dir.offsets, new RecordedOp.DeleteGroup(groups.get(0)));
       traffic.call(dir.offsets, new RecordedOp.Commit(first(groups.get(0))));
       disk.setFlaky(flaky);
       run(dir.offsets, traffic, random);
