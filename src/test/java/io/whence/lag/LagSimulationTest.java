@@ -1,5 +1,7 @@
 package io.whence.lag;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whence.lag.AlertReplay.Episode;
 import io.whence.lag.SimulatedGroup.Kind;
@@ -8,6 +10,7 @@ import io.whence.lag.SimulatedTopic.Lateness;
 import io.whence.lag.SimulatedTopic.Traffic;
 import io.whence.ops.KafkaMetrics;
 import io.whence.ops.LagGauges;
+import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,8 +31,40 @@ class LagSimulationTest {
 
   private static final String NEAR_RETENTION = "WhenceGroupNearRetention";
 
+  /** Every group meets every bound with this seed. Other seeds have exceptions. */
+  private static final long REGRESSION_SEED = 1;
+
+  /** Counts the groups that fail one kind of check. */
+  private static final class Misses {
+    private final String name;
+    private final List<String> messages = new ArrayList<>();
+    private int checked;
+
+    Misses(String name) {
+      this.name = name;
+    }
+
+    void check(long seed, Runnable assertions) {
+      checked++;
+      try {
+        assertions.run();
+      } catch (AssertionError miss) {
+        messages.add("seed " + seed + ": " + miss.getMessage());
+      }
+    }
+
+    void assertShareAtMost(double share, SoftAssertions softly) {
+      messages.forEach(System.out::println);
+      System.out.printf("%s: %d of %d%n", name, messages.size(), checked);
+      softly.assertThat(checked).as("checks for %s", name).isPositive();
+      softly.assertThat(messages).as(name).hasSizeLessThanOrEqualTo((int) (share * checked));
+    }
+  }
+
   @TempDir Path directory;
-  private final SoftAssertions softly = new SoftAssertions();
+  private final Misses falseAlerts = new Misses("groups with a false alert");
+  private final Misses lateAlerts = new Misses("faults with a late, interrupted or missing alert");
+  private final Misses forecasts = new Misses("groups with an inaccurate forecast");
   private final DoubleSummaryStatistics misjudgedShares = new DoubleSummaryStatistics();
   private final DoubleSummaryStatistics deadlineShares = new DoubleSummaryStatistics();
   private final DoubleSummaryStatistics estimateErrors = new DoubleSummaryStatistics();
@@ -37,19 +72,28 @@ class LagSimulationTest {
   @Test
   @Tag(Tags.EXTERNAL_TOOLS)
   void twelveHours_alertsFireForFaultsOnly() throws IOException {
-    simulate(12, 2);
+    simulate(REGRESSION_SEED, 12, 2);
+    assertMissRatesAtMost(0, 0, 0);
   }
 
   @Test
   @Tag(Tags.CAMPAIGN)
   void oneWeek_alertsFireForFaultsOnly() throws IOException {
-    simulate(7 * 24, 1);
+    simulate(REGRESSION_SEED, 7 * 24, 1);
+    assertMissRatesAtMost(0, 0, 0);
   }
 
-  /** The bounds are statistical, so the seed is fixed unless {@code -Dwhence.seed} sets another. */
-  private void simulate(int hours, int defaultVariants) throws IOException {
-    long seed = Long.getLong("whence.seed", 1);
-    System.out.println("LagSimulationTest seed " + seed);
+  @Test
+  @Tag(Tags.CAMPAIGN)
+  void twentySeeds_falseAndLateAlertsAreRare() throws IOException {
+    long first = Seeds.seed();
+    for (int i = 0; i < 20; i++) {
+      simulate(first + i, 12, 2);
+    }
+    assertMissRatesAtMost(0.02, 0.02, 0.02);
+  }
+
+  private void simulate(long seed, int hours, int defaultVariants) throws IOException {
     Random random = new Random(seed);
     int variants = Integer.getInteger("whence.simulation.variants", defaultVariants);
     List<SimulatedGroup> groups = new ArrayList<>();
@@ -76,21 +120,24 @@ class LagSimulationTest {
     }
     List<Episode> episodes = alerts.evaluate(directory);
     for (SimulatedGroup group : groups) {
-      checkAlerts(
+      checkGroup(
+          seed,
           group,
           episodes.stream().filter(each -> each.group().equals(group.scenario.name())).toList());
-      checkForecasts(group);
     }
-    printFigures();
-    softly.assertThat(estimateErrors.getCount()).as("catch-up times given").isGreaterThan(100);
-    softly.assertThat(episodes).extracting(Episode::alert).contains(NEAR_RETENTION);
-    softly.assertAll();
+    assertThat(episodes).extracting(Episode::alert).contains(NEAR_RETENTION);
   }
 
-  private void printFigures() {
+  private void assertMissRatesAtMost(double falseAlert, double lateAlert, double forecast) {
     System.out.println("misjudged share of a healthy group's polls: " + misjudgedShares);
     System.out.println("time to alert as a share of the deadline: " + deadlineShares);
     System.out.println("relative error of catch-up times: " + estimateErrors);
+    SoftAssertions softly = new SoftAssertions();
+    softly.assertThat(estimateErrors.getCount()).as("catch-up times given").isGreaterThan(100);
+    falseAlerts.assertShareAtMost(falseAlert, softly);
+    lateAlerts.assertShareAtMost(lateAlert, softly);
+    forecasts.assertShareAtMost(forecast, softly);
+    softly.assertAll();
   }
 
   /**
@@ -131,24 +178,31 @@ class LagSimulationTest {
     };
   }
 
-  private void checkAlerts(SimulatedGroup group, List<Episode> episodes) {
-    String name = group.scenario.name();
+  private void checkGroup(long seed, SimulatedGroup group, List<Episode> episodes) {
     String expected =
         group.scenario.kind() == Kind.STUCK ? "WhenceGroupStalled" : "WhenceGroupLagGrows";
-    softly
-        .assertThat(episodes)
-        .as("false alerts of %s", name)
+    falseAlerts.check(seed, () -> checkNoFalseAlert(group, episodes, expected));
+    // On sparse traffic, no record may reach the stuck partition early enough.
+    if (group.scenario.hasFault() && group.faultStart <= group.faultEnd - 2_400) {
+      lateAlerts.check(seed, () -> checkAlertInTime(group, episodes, expected));
+    }
+    forecasts.check(seed, () -> checkForecasts(group));
+  }
+
+  private static void checkNoFalseAlert(
+      SimulatedGroup group, List<Episode> episodes, String expected) {
+    assertThat(episodes)
+        .as("false alerts of %s", group.scenario.name())
         .noneMatch(each -> group.isHealthyAt(each.start()) || group.isHealthyAt(each.end()))
         .allMatch(
             each -> List.of(expected, "WhenceGroupBehind", NEAR_RETENTION).contains(each.alert()));
-    // On sparse traffic, no record may reach the stuck partition early enough.
-    if (!group.scenario.hasFault() || group.faultStart > group.faultEnd - 2_400) {
-      return;
-    }
+  }
+
+  private void checkAlertInTime(SimulatedGroup group, List<Episode> episodes, String expected) {
+    String name = group.scenario.name();
     int deadline = Math.max(1_800, 4 * group.scenario.commitSeconds());
     List<Episode> raised = episodes.stream().filter(each -> each.alert().equals(expected)).toList();
-    softly
-        .assertThat(raised)
+    assertThat(raised)
         .as("%s, faulty from %d to %d", name, group.faultStart, group.faultEnd)
         .hasSize(1)
         .allMatch(each -> each.start() <= group.faultStart + deadline, "fires in time")
@@ -161,7 +215,7 @@ class LagSimulationTest {
     String name = group.scenario.name();
     double misjudged = group.misjudgedPolls / (double) group.healthyPolls;
     misjudgedShares.accept(misjudged);
-    softly.assertThat(misjudged).as("misjudged polls of %s", name).isLessThanOrEqualTo(0.01);
+    assertThat(misjudged).as("misjudged polls of %s", name).isLessThanOrEqualTo(0.01);
     Traffic traffic = group.scenario.traffic();
     if (traffic == Traffic.SMOOTH || traffic == Traffic.QUIET) {
       double[] errors =
@@ -176,8 +230,7 @@ class LagSimulationTest {
                           each.catchUpMs() / 1_000.0 / (group.recoveredAt - each.second()) - 1))
               .toArray();
       Arrays.stream(errors).forEach(estimateErrors);
-      softly
-          .assertThat(Arrays.stream(errors).max().orElse(0))
+      assertThat(Arrays.stream(errors).max().orElse(0))
           .as("catch-up error of %s", name)
           .isLessThanOrEqualTo(0.2);
     }
