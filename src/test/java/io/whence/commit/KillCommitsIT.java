@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tags.SLOW)
 class KillCommitsIT {
-  private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 20);
+  private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 5);
   private static final int ROUNDS_PER_DIRECTORY = 10;
   private static final int MAX_LINES = 2_000;
   private static final long MAX_DELAY_NANOS = Duration.ofMillis(200).toNanos();

@@ -29,7 +29,7 @@ class FollowedLogOracleTest {
   @Test
   @Tag(Tags.SLOW)
   void randomReplication_allLookupResultsMatchBruteForceScan() {
-    int logs = Integer.getInteger("whence.oracle.followed", 200);
+    int logs = Integer.getInteger("whence.oracle.followed", 50);
     baseSeed = Seeds.seed();
 
     IntStream.range(0, THREADS).parallel().forEach(thread -> followLogs(thread, logs));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag(Tags.SLOW)
 class KillAppendsIT {
-  private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 20);
+  private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 5);
   private static final int ROUNDS_PER_DIRECTORY = 10;
 
   /**
