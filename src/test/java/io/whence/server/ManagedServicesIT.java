@@ -64,6 +64,7 @@ class ManagedServicesIT {
                 "whence.cluster.name=main",
                 "whence.cluster.advertise=127.0.0.1:" + FreePorts.next(),
                 "whence.cluster.session-timeout=2m",
+                "whence.kafka." + nodeSource(ServiceProfile.MSK) + ".refresh=1s",
                 "whence.cluster.state-topic=" + STATE_TOPIC));
     for (ServiceProfile service : SERVICES) {
       String address = closeAfterAll(new ServiceRelay(service, broker)).bootstrapServers();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.testkit.ClassArchive;
 import io.whence.testkit.Command;
 import io.whence.testkit.Directories;
+import io.whence.testkit.ShortLivedJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -35,20 +36,11 @@ public final class ServerProcess implements AutoCloseable {
           .toAbsolutePath();
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /**
-   * Disables the C2 compiler, which short-lived test servers do not benefit from, and uses a small
-   * heap.
-   */
   private static final List<String> JVM_OPTIONS =
-      List.of(
+      ShortLivedJvm.options(
           "-Xmx128m",
           // On a busy machine, blocked-thread warnings would otherwise pollute the checked logs.
           "-Dquarkus.vertx.max-event-loop-execute-time=60s",
-          "-XX:+UseSerialGC",
-          "-XX:+IgnoreUnrecognizedVMOptions",
-          "-XX:+UseTransparentHugePages",
-          "-Xlog:pagesize=off",
-          "-XX:TieredStopAtLevel=1",
           "-XX:+ExitOnOutOfMemoryError");
 
   /** Shared, because each client starts its own threads and tests poll often. */

@@ -31,16 +31,7 @@ public final class KafkaBroker implements AutoCloseable {
   private static final Duration DUMP_LIMIT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(20);
   private static final String STARTED = "Kafka Server started";
-  private static final List<String> JVM_OPTIONS =
-      List.of(
-          "-Xms64m",
-          "-Xmx512m",
-          "-XX:+UseSerialGC",
-          // Test brokers are too short-lived to repay C2 compilation.
-          "-XX:+IgnoreUnrecognizedVMOptions",
-          "-XX:+UseTransparentHugePages",
-          "-Xlog:pagesize=off",
-          "-XX:TieredStopAtLevel=1");
+  private static final List<String> JVM_OPTIONS = ShortLivedJvm.options("-Xms64m", "-Xmx512m");
   private static final List<String> LOGGING =
       List.of(
           "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",

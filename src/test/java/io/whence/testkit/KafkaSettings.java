@@ -25,6 +25,8 @@ record KafkaSettings(KafkaDirectories directories, int clientPort, int controlle
     settings.setProperty("log.retention.ms", "-1");
     settings.setProperty("log.message.timestamp.after.max.ms", String.valueOf(Long.MAX_VALUE));
     settings.setProperty("group.initial.rebalance.delay.ms", "0");
+    // The default allocates 128 MiB at startup.
+    settings.setProperty("log.cleaner.dedupe.buffer.size", String.valueOf(16 << 20));
     settings.putAll(overrides);
     try (var writer = Files.newBufferedWriter(file, StandardCharsets.UTF_8)) {
       settings.store(writer, null);

@@ -33,8 +33,7 @@ public final class KillHarness {
   private static final Duration FIRST_LINE_LIMIT = Duration.ofSeconds(60);
 
   /** The child is too short-lived to repay C2 compilation. */
-  private static final List<String> JVM_OPTIONS =
-      List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+  private static final List<String> JVM_OPTIONS = ShortLivedJvm.options("-Xmx256m");
 
   private final Class<?> mainClass;
   private final List<String> args;

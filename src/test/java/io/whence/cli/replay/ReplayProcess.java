@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import io.whence.cli.Whence;
 import io.whence.cli.export.RecordsCluster;
+import io.whence.testkit.ShortLivedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class ReplayProcess {
   private static Process launch(String arguments, Path log) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
+    command.addAll(ShortLivedJvm.options("-Xmx256m"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Whence.class.getName()));
     command.addAll(List.of(arguments.split(" ", -1)));
     return new ProcessBuilder(command)
