@@ -135,6 +135,8 @@
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
     <jar-plugin.version>3.5.0</jar-plugin.version>
+    <!-- Later versions need Maven 3.9. -->
+    <license-plugin.version>2.7.1</license-plugin.version>
     <resources-plugin.version>3.4.0</resources-plugin.version>
     <site-plugin.version>3.21.0</site-plugin.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
@@ -465,6 +467,26 @@
               <target>
                 <ant antfile="src/main/assembly/build.xml" target="manual"/>
               </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <version>${license-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>third-party</id>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+              <excludedScopes>test</excludedScopes>
+              <failOnMissing>true</failOnMissing>
+              <force>true</force>
             </configuration>
           </execution>
         </executions>

@@ -39,6 +39,23 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>${project.build.directory}/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- The console's libraries are unpacked into the application's jar, so they are not Maven dependencies. -->
+    <fileSet>
+      <directory>${project.build.outputDirectory}/console</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <includes>
+        <include>*/LICENSE*</include>
+        <include>*/NOTICE</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>${project.basedir}</directory>
       <outputDirectory/>
       <includes>
