@@ -29,9 +29,9 @@
     <test.jvm.options>-Xms512m -Xmx2g -XX:+ExitOnOutOfMemoryError -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Djunit.jupiter.tempdir.factory.default=io.whence.testkit.TestDirectoryFactory</test.jvm.options>
     <!-- The @QuarkusTest classes. -->
     <quarkus-tests>io/whence/server/*Test.java</quarkus-tests>
-    <!-- The constants of io.whence.testkit.Tags. Tests with these tags run only with -Pextended. -->
-    <extended.tags>external-tools | root | slow</extended.tags>
-    <excludedGroups>${extended.tags} | endurance | campaign</excludedGroups>
+    <!-- The constants of io.whence.testkit.Tags. -->
+    <excludedGroups>external-tools | root | slow | endurance | campaign</excludedGroups>
+    <failsafe.forks>2</failsafe.forks>
 
     <quarkus.version>3.33.2</quarkus.version>
     <kafka.version>4.4.0</kafka.version>
@@ -592,12 +592,12 @@
       </plugin>
       <plugin>
         <!-- Tests with real brokers, and of the packaged server, in processes of their own. They
-             mostly wait for these, so two run side by side. -->
+             mostly wait for these, so they run side by side. -->
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
           <argLine>@{argLine} ${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
-          <forkCount>2</forkCount>
+          <forkCount>${failsafe.forks}</forkCount>
           <reuseForks>true</reuseForks>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <includes>
@@ -766,41 +766,13 @@
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
-    <!-- Only the tests that the default build leaves out. They need Go, Python, nginx and HAProxy; some need root. -->
+    <!-- Adds the tests that the default build leaves out. They need Go, Python, nginx and HAProxy; some need root. -->
     <profile>
       <id>extended</id>
       <properties>
-        <groups>${extended.tags}</groups>
         <excludedGroups>endurance | campaign</excludedGroups>
+        <failsafe.forks>3</failsafe.forks>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skipTests>true</skipTests>
-            </configuration>
-          </plugin>
-          <plugin>
-            <!-- Runs the tagged unit tests too, so that they overlap with tests that wait for brokers. -->
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <forkCount>3</forkCount>
-              <failIfNoTests>true</failIfNoTests>
-              <reportsDirectory>${project.build.directory}/extended-reports</reportsDirectory>
-              <summaryFile>${project.build.directory}/extended-reports/failsafe-summary.xml</summaryFile>
-              <includes combine.children="append">
-                <include>**/*Test.java</include>
-              </includes>
-              <!-- Loading a @QuarkusTest class builds the application, even if the test is filtered out. -->
-              <excludes>
-                <exclude>${quarkus-tests}</exclude>
-                <exclude>**/*$*</exclude>
-              </excludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- Runs the tests that -Dtest selects once, and shows their output. -->
     <profile>
