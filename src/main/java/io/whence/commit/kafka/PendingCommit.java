@@ -1,6 +1,5 @@
 package io.whence.commit.kafka;
 
-import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Group;
@@ -16,8 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks a queued or running commit until it has an outcome. Used by one thread at a time. */
@@ -28,12 +25,7 @@ final class PendingCommit {
   /** The result of validating each entry against its topic and partition. */
   private List<EntryPrecheck> prechecks = List.of();
 
-  /**
-   * The stored results of an earlier call with this request ID. Only the entries that failed with a
-   * retriable error run again.
-   */
-  private List<CommitResult> earlierResults = List.of();
-
+  private EarlierResults earlier = EarlierResults.NONE;
   private CommitCall.@Nullable Result result;
   private @Nullable Throwable failure;
 
@@ -96,10 +88,8 @@ final class PendingCommit {
   }
 
   /**
-   * Looks for a result that any Whence node has stored for this request. The rules are the same as
-   * in {@link RequestIdCache}. If the stored result is final, it becomes the result of this commit.
-   * If the request was partly applied, only the entries that failed with a retriable error run
-   * again. If the request ID was used for a different request, this commit fails.
+   * Looks for a result that any Whence node has stored for this request. A final result becomes the
+   * result of this commit. If the request ID was used for a different request, this commit fails.
    */
   void deduplicate(ResultStore.Session store) {
     ResultStore.StoredCommitResult stored = store.find(call).orElse(null);
@@ -108,16 +98,16 @@ final class PendingCommit {
       return;
     }
     boolean sameCall = stored.callId().equals(call.id());
-    boolean isFinal = sameCall || stored.entries().stream().noneMatch(CommitResult::isRetriable);
-    if (!isFinal && stored.entries().stream().noneMatch(CommitResult::isApplied)) {
+    EarlierResults results = new EarlierResults(stored.entries());
+    if (!sameCall && results.releasesId()) {
       return;
     }
     if (stored.fingerprint() != CommitRules.fingerprint(request())) {
       fail(CommitFailures.requestIdReused(request().group(), request().requestId()));
-    } else if (isFinal) {
+    } else if (sameCall || !results.hasRetriable()) {
       result = new CommitCall.Result(stored.entries(), !sameCall);
     } else {
-      earlierResults = stored.entries();
+      earlier = results;
     }
   }
 
@@ -126,36 +116,14 @@ final class PendingCommit {
    * for every entry, including the entries that an earlier call already completed.
    */
   CommitDecision checkPreconditions(Group before, long nowMs) {
-    if (earlierResults.isEmpty()) {
-      return CommitDecision.of(request(), prechecks, before, nowMs);
-    }
-    CommitDecision retryDecision =
-        CommitDecision.of(
-            request().withEntries(selectRetriable(request().entries())),
-            selectRetriable(prechecks),
-            before,
-            nowMs);
-    return new CommitDecision(
-        before,
-        mergeWithEarlierResults(retryDecision.results().iterator()::next),
-        retryDecision.writes());
-  }
-
-  private <T> List<T> selectRetriable(List<T> perEntry) {
-    return IntStream.range(0, earlierResults.size())
-        .filter(i -> earlierResults.get(i).isRetriable())
-        .mapToObj(perEntry::get)
-        .toList();
-  }
-
-  private List<CommitResult> mergeWithEarlierResults(Supplier<CommitResult> nextRetryResult) {
-    return earlierResults.stream()
-        .map(entry -> entry.isRetriable() ? nextRetryResult.get() : entry)
-        .toList();
+    CommitRequest unfinished = request().withEntries(earlier.unfinished(request().entries()));
+    CommitDecision decision =
+        CommitDecision.of(unfinished, earlier.unfinished(prechecks), before, nowMs);
+    return new CommitDecision(before, earlier.merge(decision.results()), decision.writes());
   }
 
   void succeed(List<CommitResult> entries) {
-    result = new CommitCall.Result(entries, !earlierResults.isEmpty());
+    result = new CommitCall.Result(entries, !earlier.isEmpty());
   }
 
   /**
@@ -167,11 +135,9 @@ final class PendingCommit {
       return;
     }
     // If this call may still succeed on another node, the error reports an unknown outcome.
-    if (!earlierResults.isEmpty()
+    if (!earlier.isEmpty()
         && call.markUnknownIfDelivered(cause) instanceof WhenceException whenceError) {
-      succeed(
-          mergeWithEarlierResults(
-              () -> new CommitResult(CommitOutcome.FAILED, -1, -1, whenceError)));
+      succeed(earlier.failRetriable(whenceError));
     } else {
       failure = cause;
     }

@@ -1,8 +1,6 @@
 package io.whence.commit.kafka;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.whence.commit.CommitEntry;
-import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
@@ -12,7 +10,6 @@ import io.whence.kafka.KafkaErrors;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,13 +17,13 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the results of recent commit requests in memory, by group and request ID, so that a
- * retried request is not applied twice. Requests that fail entirely with retriable errors are not
- * cached. A retry of a partly applied request runs only the entries with a retriable error.
+ * retried request is not applied twice. {@link EarlierResults} determines what a retry runs. The
+ * cache precedes the group's queue, so a retry gets its result even while later commits block the
+ * queue.
  *
  * <p>Invariant: no result is evicted within the deduplication window; a full cache rejects new IDs
  * instead. Thread-safe.
@@ -102,8 +99,7 @@ final class RequestIdCache {
     /** The calls that wait for the running attempt. */
     private final Queue<Cancellation> waitingCalls = new ConcurrentLinkedQueue<>();
 
-    /** The last result of each entry; empty until an attempt returns results. */
-    private volatile List<CommitResult> lastResults = List.of();
+    private volatile EarlierResults earlier = EarlierResults.NONE;
 
     /** The results of the running attempt, or of the last attempt if none is running. */
     private volatile CompletableFuture<List<CommitResult>> results = new CompletableFuture<>();
@@ -147,10 +143,7 @@ final class RequestIdCache {
      * attempt. The caller must hold the cache's lock.
      */
     boolean join(Cancellation call) {
-      boolean startsAttempt =
-          !running
-              && (lastResults.isEmpty()
-                  || lastResults.stream().anyMatch(CommitResult::isRetriable));
+      boolean startsAttempt = !running && (earlier.isEmpty() || earlier.hasRetriable());
       if (startsAttempt) {
         running = true;
         results = new CompletableFuture<>();
@@ -164,42 +157,31 @@ final class RequestIdCache {
     /** Starts an attempt for the entries that have no final result. */
     void begin(CommitRequest request, CommitRunner runner) {
       try {
-        CompletableFuture<Boolean> unused =
-            runner.begin(unfinishedEntries(request), this).handle(this::complete);
+        CommitRequest unfinished = request.withEntries(earlier.unfinished(request.entries()));
+        CompletableFuture<Boolean> unused = runner.begin(unfinished, this).handle(this::complete);
       } catch (RuntimeException | Error e) {
         complete(null, e);
         throw e;
       }
     }
 
-    private CommitRequest unfinishedEntries(CommitRequest request) {
-      if (lastResults.isEmpty()) {
-        return request;
-      }
-      List<CommitEntry> retriable = new ArrayList<>();
-      for (int i = 0; i < lastResults.size(); i++) {
-        if (lastResults.get(i).isRetriable()) {
-          retriable.add(request.entries().get(i));
-        }
-      }
-      return request.withEntries(retriable);
-    }
-
     /** Completes the attempt. If it failed as a whole, the earlier results stay cached. */
     private boolean complete(
         @Nullable List<CommitResult> attemptResults, @Nullable Throwable failure) {
       CompletableFuture<List<CommitResult>> attempt;
-      List<CommitResult> merged;
+      List<CommitResult> merged = List.of();
       synchronized (lock) {
         attempt = results;
-        merged = mergeResults(attemptResults, failure == null ? null : KafkaErrors.cause(failure));
-        lastResults = attemptResults == null ? lastResults : merged;
+        if (attemptResults != null) {
+          merged = earlier.merge(attemptResults);
+          earlier = new EarlierResults(merged);
+        } else if (failure != null && KafkaErrors.cause(failure) instanceof WhenceException cause) {
+          merged = earlier.failRetriable(cause);
+        }
         // Update the state first, because a notified client may retry immediately.
         running = false;
         waitingCalls.clear();
-        if (lastResults.stream().noneMatch(CommitResult::isApplied)
-            && (attemptResults == null
-                || lastResults.stream().anyMatch(CommitResult::isRetriable))) {
+        if (attemptResults == null ? earlier.isEmpty() : earlier.releasesId()) {
           requests.remove(key);
         }
       }
@@ -208,28 +190,6 @@ final class RequestIdCache {
       }
       return attempt.completeExceptionally(
           failure == null ? new IllegalStateException("neither results nor a failure") : failure);
-    }
-
-    /**
-     * Merges the outcome of an attempt into the results of earlier attempts. Returns an empty list
-     * if the first attempt failed.
-     */
-    private List<CommitResult> mergeResults(
-        @Nullable List<CommitResult> attemptResults, @Nullable Throwable failure) {
-      if (attemptResults != null) {
-        return lastResults.isEmpty()
-            ? List.copyOf(attemptResults)
-            : replaceRetriableResults(attemptResults.iterator()::next);
-      }
-      return failure instanceof WhenceException cause
-          ? replaceRetriableResults(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, cause))
-          : List.of();
-    }
-
-    private List<CommitResult> replaceRetriableResults(Supplier<CommitResult> replacement) {
-      return lastResults.stream()
-          .map(previous -> previous.isRetriable() ? replacement.get() : previous)
-          .toList();
     }
   }
 

@@ -213,6 +213,31 @@ class RequestIdCacheTest {
     assertThat(submit(named(REQUEST, "t")).replayed()).isFalse();
   }
 
+  @Test
+  void fullCacheAndBlockedGroup_retryStillGetsItsResult() {
+    submit(REQUEST);
+    work.get(0).complete(RESULTS);
+    submit(named(REQUEST, "blocked"));
+    assertReason(() -> submit(named(REQUEST, "t")), ErrorReason.OVERLOADED);
+
+    assertThat(submit(REQUEST).results()).isEqualTo(RESULTS);
+    assertThat(work).hasSize(2);
+  }
+
+  @Test
+  void idOfPartlyAppliedCommit_staysReservedAfterAFailedRetry() {
+    CommitRequest two = named(request("g", write(0, 5), write(1, 6)), "r");
+    submit(two);
+    work.get(0).complete(List.of(RESULTS.get(0), failed(ErrorReason.LEADER_UNAVAILABLE)));
+    CommitReply retry = submit(two);
+    work.get(1).completeExceptionally(new IllegalStateException("unexpected"));
+
+    assertThat(retry.durable().toCompletableFuture()).isCompletedExceptionally();
+    assertReason(() -> submit(REQUEST), ErrorReason.REQUEST_ID_REUSED);
+    submit(two);
+    assertThat(submitted.get(2).entries()).containsExactly(write(1, 6));
+  }
+
   private static void assertReason(Runnable work, ErrorReason reason) {
     assertThatThrownBy(work::run)
         .isInstanceOfSatisfying(
