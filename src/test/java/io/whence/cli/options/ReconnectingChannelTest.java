@@ -17,16 +17,24 @@ import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(120)
 class ReconnectingChannelTest extends CommandFixture {
   private static final String SLOW_START = "Timed out waiting for second handshake thread";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -112,6 +120,47 @@ class ReconnectingChannelTest extends CommandFixture {
     }
 
     assertThat(server.requests(Object.class)).hasSize(1);
+  }
+
+  @Test
+  void connectionThatNeverOpens_failsAtTheDeadline() throws IOException {
+    try (ServerSocket silent = silentServer();
+        Client client = Client.open("127.0.0.1:" + silent.getLocalPort(), Duration.ofMillis(200))) {
+      assertThat(appendFailure(client).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    }
+  }
+
+  @Test
+  void interruptWhileConnecting_cancelsTheCall() throws Exception {
+    assertThat(abortWhileConnecting((client, caller) -> caller.interrupt()))
+        .isEqualTo(Status.Code.CANCELLED);
+  }
+
+  @Test
+  void closeWhileConnecting_failsTheCall() throws Exception {
+    assertThat(abortWhileConnecting((client, caller) -> client.close()))
+        .isEqualTo(Status.Code.UNAVAILABLE);
+  }
+
+  private static Status.Code abortWhileConnecting(BiConsumer<Client, Thread> abort)
+      throws Exception {
+    try (ServerSocket silent = silentServer();
+        Client client = Client.open("127.0.0.1:" + silent.getLocalPort(), Duration.ofHours(1))) {
+      FutureTask<Status> call = new FutureTask<>(() -> appendFailure(client));
+      Thread caller = new Thread(call);
+      caller.start();
+      try (Socket unused = silent.accept()) {
+        abort.accept(client, caller);
+        return call.get().getCode();
+      }
+    }
+  }
+
+  /** Returns a socket that never completes the HTTP/2 handshake. */
+  private static ServerSocket silentServer() throws IOException {
+    ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    socket.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
+    return socket;
   }
 
   @SuppressWarnings("deprecation") // The replacement would register the resolver for the whole JVM.
