@@ -121,14 +121,6 @@ public final class RecordBatch {
     return hasAttribute(BatchFormat.CONTROL_BIT);
   }
 
-  /**
-   * Returns whether the base timestamp holds the delete horizon, the time after which tombstones
-   * may be removed.
-   */
-  public boolean hasDeleteHorizon() {
-    return hasAttribute(BatchFormat.DELETE_HORIZON_BIT);
-  }
-
   /** Returns the base of the records' timestamp deltas, in epoch ms. */
   public long baseTimestampMs() {
     return buffer.getLong(position + BatchFormat.BASE_TIMESTAMP);
@@ -180,7 +172,7 @@ public final class RecordBatch {
     return buffer.getShort(position + BatchFormat.ATTRIBUTES);
   }
 
-  private boolean hasAttribute(int bit) {
+  boolean hasAttribute(int bit) {
     return (attributes() & bit) != 0;
   }
 }

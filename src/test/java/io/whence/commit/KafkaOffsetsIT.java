@@ -17,9 +17,9 @@ import io.whence.commit.local.ArchivedGroupOffsets;
 import io.whence.commit.local.GroupOptions;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
-import io.whence.source.archive.ArchiveOptions;
 import io.whence.source.archive.ArchiveProgress;
 import io.whence.source.archive.ArchiveSource;
+import io.whence.source.archive.Archives;
 import io.whence.testkit.BrokerOnCopiedLogs;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaRecords;
@@ -328,8 +328,7 @@ class KafkaOffsetsIT {
       assertThat(expected.get("altered")).hasSize(1);
       broker.stop();
       ArchiveSource archive =
-          ArchiveSource.open(
-              "archive", ArchiveOptions.of(List.of(broker.logDir())), InstantSource.system());
+          ArchiveSource.open("archive", Archives.options(broker.logDir()), InstantSource.system());
       archive.load(Runnable::run, ArchiveProgress.NOOP).toCompletableFuture().join();
       ArchivedGroupOffsets offsets = new ArchivedGroupOffsets(archive);
       assertThat(offsetsByGroup(offsets.groups())).isEqualTo(expected);

@@ -139,7 +139,7 @@ class BatchOracleTest {
         .isEqualTo(kafkaBatch.timestampType().name());
     assertThat(whenceBatch.isTransactional()).as(round).isEqualTo(kafkaBatch.isTransactional());
     assertThat(whenceBatch.isControl()).as(round).isEqualTo(kafkaBatch.isControlBatch());
-    assertThat(whenceBatch.hasDeleteHorizon())
+    assertThat(whenceBatch.hasAttribute(BatchFormat.DELETE_HORIZON_BIT))
         .as(round)
         .isEqualTo(kafkaBatch.deleteHorizonMs().isPresent());
     assertThat(whenceBatch.maxTimestampMs()).as(round).isEqualTo(kafkaBatch.maxTimestamp());

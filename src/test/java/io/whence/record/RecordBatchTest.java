@@ -40,7 +40,7 @@ class RecordBatchTest {
     assertThat(view.timestampType()).isEqualTo(TimestampType.CREATE_TIME);
     assertThat(view.isTransactional()).isTrue();
     assertThat(view.isControl()).isFalse();
-    assertThat(view.hasDeleteHorizon()).isFalse();
+    assertThat(view.hasAttribute(BatchFormat.DELETE_HORIZON_BIT)).isFalse();
     assertThat(view.baseTimestampMs()).isEqualTo(100);
     assertThat(view.maxTimestampMs()).isEqualTo(100);
     assertThat(view.producerId()).isEqualTo(11);

@@ -22,9 +22,9 @@ import io.whence.model.WhenceException;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.WrittenLog;
 import io.whence.source.BrokerWait;
-import io.whence.source.archive.ArchiveOptions;
 import io.whence.source.archive.ArchiveProgress;
 import io.whence.source.archive.ArchiveSource;
+import io.whence.source.archive.Archives;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.Directories;
@@ -337,7 +337,7 @@ class CrossSourceResetTest {
       Directories.delete(directory.resolve("orders-" + number));
     }
     ArchiveSource archive =
-        ArchiveSource.open("old", ArchiveOptions.of(List.of(directory)), InstantSource.system());
+        ArchiveSource.open("old", Archives.options(directory), InstantSource.system());
     archive.load(Runnable::run, ArchiveProgress.NOOP).toCompletableFuture().join();
     mirror.log(0, 5, "5:100 6:200").log(1, 0, "0:100").log(2, 0, "0:100");
     origin.offsets.put(

@@ -27,8 +27,6 @@ public record ArchiveOptions(
     @Nullable Path cacheDirectory,
     LogMemory memory,
     LogEvents events) {
-  private static final Pattern ALL_TOPICS = Pattern.compile(".*");
-
   /** Rejects an empty directory list and a cache directory inside the archive. */
   public ArchiveOptions {
     logDirectories = List.copyOf(logDirectories);
@@ -48,29 +46,6 @@ public record ArchiveOptions(
         }
       }
     }
-  }
-
-  /** Returns options with defaults: all topics, no salvage, no cache. */
-  public static ArchiveOptions of(List<Path> logDirectories) {
-    return new ArchiveOptions(
-        logDirectories, false, ALL_TOPICS, null, LogMemory.defaults(), LogEvents.NOOP);
-  }
-
-  public ArchiveOptions withCache(Path directory) {
-    return new ArchiveOptions(logDirectories, salvage, topics, directory, memory, events);
-  }
-
-  public ArchiveOptions withSalvage(boolean enabled) {
-    return new ArchiveOptions(logDirectories, enabled, topics, cacheDirectory, memory, events);
-  }
-
-  /** Returns a copy that serves only topics whose whole name matches. */
-  public ArchiveOptions withTopics(Pattern pattern) {
-    return new ArchiveOptions(logDirectories, salvage, pattern, cacheDirectory, memory, events);
-  }
-
-  public ArchiveOptions withEvents(LogEvents listener) {
-    return new ArchiveOptions(logDirectories, salvage, topics, cacheDirectory, memory, listener);
   }
 
   Optional<Path> cache() {

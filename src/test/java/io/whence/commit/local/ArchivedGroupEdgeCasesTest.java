@@ -13,6 +13,7 @@ import io.whence.record.SourceRecord;
 import io.whence.source.archive.ArchiveOptions;
 import io.whence.source.archive.ArchiveProgress;
 import io.whence.source.archive.ArchiveSource;
+import io.whence.source.archive.Archives;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.Directories;
 import io.whence.testkit.Fixtures;
@@ -39,7 +40,7 @@ class ArchivedGroupEdgeCasesTest {
   }
 
   private ArchivedGroupOffsets open() {
-    return open(ArchiveOptions.of(List.of(archive)));
+    return open(Archives.options(archive));
   }
 
   private static ArchivedGroupOffsets open(ArchiveOptions options) {
@@ -76,8 +77,7 @@ class ArchivedGroupEdgeCasesTest {
 
   @Test
   void archiveWithoutOffsetsTopic_hasNoGroups(@TempDir Path other) {
-    ArchivedGroupOffsets offsets =
-        open(ArchiveOptions.of(List.of(Fixtures.unpack("compacted", other))));
+    ArchivedGroupOffsets offsets = open(Archives.options(Fixtures.unpack("compacted", other)));
 
     assertThat(offsets.group("billing")).isEmpty();
     assertThat(offsets.warnings()).isEmpty();
@@ -107,8 +107,7 @@ class ArchivedGroupEdgeCasesTest {
 
   @Test
   void offsetsTopicExcludedOrMissingFromArchive_groupLookupFailsWithUnknownPartition() {
-    assertNotArchived(
-        open(ArchiveOptions.of(List.of(archive)).withTopics(Pattern.compile("t."))), "g1");
+    assertNotArchived(open(Archives.withTopics(archive, Pattern.compile("t."))), "g1");
 
     for (int partition = 0; partition < 4; partition++) {
       Directories.delete(archive.resolve("__consumer_offsets-" + partition));

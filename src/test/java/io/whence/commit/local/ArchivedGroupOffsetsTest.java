@@ -16,9 +16,9 @@ import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.archive.ArchiveOptions;
 import io.whence.source.archive.ArchiveProgress;
 import io.whence.source.archive.ArchiveSource;
+import io.whence.source.archive.Archives;
 import io.whence.testkit.Fixtures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ class ArchivedGroupOffsetsTest {
   void open() throws IOException {
     Path archive = Fixtures.unpack("consumer-offsets", directory.resolve("archive"));
     ArchiveSource source =
-        ArchiveSource.open("archive", ArchiveOptions.of(List.of(archive)), InstantSource.system());
+        ArchiveSource.open("archive", Archives.options(archive), InstantSource.system());
     source.load(Runnable::run, ArchiveProgress.NOOP).toCompletableFuture().join();
     offsets = new ArchivedGroupOffsets(source);
     expected = new ObjectMapper().readTree(EXPECTED.toFile()).get("consumer_groups");

@@ -51,7 +51,7 @@ class ArchiveCorruptionTest {
   void salvageMode_servesRecordsThatFollowACorruptRegion(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
 
-    ArchiveSource source = Archives.load(ArchiveOptions.of(List.of(archive)).withSalvage(true));
+    ArchiveSource source = Archives.load(Archives.salvaging(Archives.options(archive)));
 
     int failed = 0;
     for (Partition partition : Fixtures.load(fixture).partitions()) {
@@ -73,7 +73,7 @@ class ArchiveCorruptionTest {
     TopicPartition partition = new TopicPartition("u", 1);
 
     LogSnapshot recovered = Archives.load(archive).snapshot(partition);
-    ArchiveSource salvaging = Archives.load(ArchiveOptions.of(List.of(archive)).withSalvage(true));
+    ArchiveSource salvaging = Archives.load(Archives.salvaging(Archives.options(archive)));
     LogSnapshot salvaged = salvaging.snapshot(partition);
 
     assertThat(recovered.highWatermark()).isEqualTo(106);
@@ -96,7 +96,7 @@ class ArchiveCorruptionTest {
   void countingRecords_failsOnlyForOffsetRangesThatContainCorruption() throws IOException {
     Path archive = Fixtures.unpack("kill9-corrupt", directory.resolve("archive"));
     LogSnapshot log =
-        Archives.load(ArchiveOptions.of(List.of(archive)).withSalvage(true))
+        Archives.load(Archives.salvaging(Archives.options(archive)))
             .snapshot(new TopicPartition("u", 1));
     OffsetRange lost = log.damages().get(0).range();
 
@@ -132,8 +132,7 @@ class ArchiveCorruptionTest {
   void flippedByteInSealedSegment_failsOnlyAffectedLookups() throws IOException {
     Random random = Seeds.random();
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
-    ArchiveOptions options =
-        ArchiveOptions.of(List.of(archive)).withCache(directory.resolve("cache"));
+    ArchiveOptions options = Archives.withCache(archive, directory.resolve("cache"));
     Archives.load(options);
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
     List<Long> bases = partition.segmentBaseOffsets();

@@ -64,12 +64,10 @@ class ArchiveDirectoriesTest {
     assertRejected(partition, "is a partition directory");
     assertThatThrownBy(() -> Archives.load(firstLogDir, firstLogDir))
         .hasMessageContaining(firstLogDir + ": given twice");
-    assertThatThrownBy(
-            () -> ArchiveOptions.of(List.of(firstLogDir)).withCache(firstLogDir.resolve("cache")))
+    assertThatThrownBy(() -> Archives.withCache(firstLogDir, firstLogDir.resolve("cache")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("is inside the archive " + firstLogDir);
-    assertThatThrownBy(() -> ArchiveOptions.of(List.of()))
-        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> Archives.options()).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
@@ -283,8 +281,7 @@ class ArchiveDirectoriesTest {
     Fixtures.unpack("ordered-plain", firstLogDir);
 
     ArchiveSource source =
-        Archives.load(
-            ArchiveOptions.of(List.of(firstLogDir)).withTopics(Pattern.compile("orders.?i64")));
+        Archives.load(Archives.withTopics(firstLogDir, Pattern.compile("orders.?i64")));
 
     assertThat(source.topics()).extracting("name").containsExactly("orders.i64");
   }
@@ -295,9 +292,7 @@ class ArchiveDirectoriesTest {
     AtomicLong nowMs = new AtomicLong(5_000);
     ArchiveSource source =
         ArchiveSource.open(
-            "old",
-            ArchiveOptions.of(List.of(firstLogDir)),
-            () -> Instant.ofEpochMilli(nowMs.get()));
+            "old", Archives.options(firstLogDir), () -> Instant.ofEpochMilli(nowMs.get()));
     AtomicInteger loaded = new AtomicInteger();
     AtomicInteger finished = new AtomicInteger();
 
@@ -332,8 +327,7 @@ class ArchiveDirectoriesTest {
   @Test
   void load_executorRejectsTasks_returnsFailedFuture() {
     Fixtures.unpack("disordered", firstLogDir);
-    ArchiveSource source =
-        ArchiveSource.open("old", ArchiveOptions.of(List.of(firstLogDir)), Archives.CLOCK);
+    ArchiveSource source = ArchiveSource.open("old", Archives.options(firstLogDir), Archives.CLOCK);
 
     var stage =
         source.load(

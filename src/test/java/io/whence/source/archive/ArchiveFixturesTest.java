@@ -67,8 +67,7 @@ class ArchiveFixturesTest {
   @Tag(Tags.SLOW)
   void indexCache_intactOrCorrupt_doesNotChangeLookupResults(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
-    ArchiveOptions options =
-        ArchiveOptions.of(List.of(archive)).withCache(directory.resolve("cache"));
+    ArchiveOptions options = Archives.withCache(archive, directory.resolve("cache"));
     Random random = new Random(fixture.hashCode());
 
     Archives.load(options);

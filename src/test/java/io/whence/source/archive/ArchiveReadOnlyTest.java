@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -29,13 +28,12 @@ class ArchiveReadOnlyTest {
   void loadingAndLookups_leaveArchiveUnchanged(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     Map<String, String> before = contents(archive);
-    ArchiveOptions options =
-        ArchiveOptions.of(List.of(archive)).withCache(directory.resolve("cache"));
+    ArchiveOptions options = Archives.withCache(archive, directory.resolve("cache"));
 
     setPermissions(archive, "r-xr-xr-x", "r--r--r--");
     try {
       Archives.assertMatchesFixture(fixture, Archives.load(options), new Random(1));
-      Archives.load(options.withSalvage(true));
+      Archives.load(Archives.salvaging(options));
       assertThat(contents(archive)).isEqualTo(before);
     } finally {
       setPermissions(archive, "rwxr-xr-x", "rw-r--r--");
@@ -46,7 +44,7 @@ class ArchiveReadOnlyTest {
   void reloadingUnchangedArchive_doesNotRewriteIndexCache() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Path cache = directory.resolve("cache");
-    ArchiveOptions options = ArchiveOptions.of(List.of(archive)).withCache(cache);
+    ArchiveOptions options = Archives.withCache(archive, cache);
     Archives.load(options);
     Map<String, String> before = contents(cache);
 
@@ -60,8 +58,7 @@ class ArchiveReadOnlyTest {
     Path archive = Fixtures.unpack("disordered", directory.resolve("archive"));
     Path file = Files.writeString(directory.resolve("file"), "not a directory");
 
-    ArchiveSource source =
-        Archives.load(ArchiveOptions.of(List.of(archive)).withCache(file.resolve("cache")));
+    ArchiveSource source = Archives.load(Archives.withCache(archive, file.resolve("cache")));
 
     assertThat(source.warnings())
         .hasSize(4)

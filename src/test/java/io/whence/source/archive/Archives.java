@@ -1,5 +1,7 @@
 package io.whence.source.archive;
 
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.testkit.Fixture;
 import io.whence.testkit.Fixture.Partition;
 import io.whence.testkit.Fixtures;
@@ -13,15 +15,49 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /** Opens archives for tests and compares them with fixtures. */
-final class Archives {
+public final class Archives {
   static final InstantSource CLOCK = InstantSource.fixed(Instant.ofEpochMilli(1_800_000_000_000L));
+
+  private static final Pattern ALL_TOPICS = Pattern.compile(".*");
 
   private Archives() {}
 
+  /** Returns the default options: all topics, no salvage and no cache. */
+  public static ArchiveOptions options(Path... logDirectories) {
+    return new ArchiveOptions(
+        List.of(logDirectories), false, ALL_TOPICS, null, LogMemory.defaults(), LogEvents.NOOP);
+  }
+
+  public static ArchiveOptions withTopics(Path archive, Pattern topics) {
+    return new ArchiveOptions(
+        List.of(archive), false, topics, null, LogMemory.defaults(), LogEvents.NOOP);
+  }
+
+  static ArchiveOptions withCache(Path archive, Path cache) {
+    return new ArchiveOptions(
+        List.of(archive), false, ALL_TOPICS, cache, LogMemory.defaults(), LogEvents.NOOP);
+  }
+
+  static ArchiveOptions withEvents(Path archive, LogEvents events) {
+    return new ArchiveOptions(
+        List.of(archive), false, ALL_TOPICS, null, LogMemory.defaults(), events);
+  }
+
+  static ArchiveOptions salvaging(ArchiveOptions base) {
+    return new ArchiveOptions(
+        base.logDirectories(),
+        true,
+        base.topics(),
+        base.cacheDirectory(),
+        base.memory(),
+        base.events());
+  }
+
   static ArchiveSource load(Path... logDirectories) {
-    return load(ArchiveOptions.of(List.of(logDirectories)));
+    return load(options(logDirectories));
   }
 
   /** Opens an archive and loads it on two threads. */
