@@ -33,8 +33,8 @@ public interface LogSource {
 
   /**
    * Returns the event-time setting, or empty if the index stores record timestamps. An event time
-   * is a time that is extracted from a record's key, value or header. Records from {@link #read}
-   * and {@link #scan} keep their record timestamp.
+   * is a time that is extracted from a record's key, value or header. Records from {@link
+   * #readWhenAvailable} and {@link #scan} keep their record timestamp.
    */
   default Optional<EventTimeSetting> eventTime() {
     return Optional.empty();
@@ -123,24 +123,26 @@ public interface LogSource {
 
   /**
    * Reads the records of a snapshot that are visible at the requested isolation level, including
-   * keys and values. The records come from disk or from a broker.
+   * keys and values. The records come from disk or from a broker. Call it on a worker; it holds no
+   * thread during a leader election.
    *
    * @throws WhenceException {@code STALE_TOPIC} if the topic was recreated in Kafka and this source
    *     still has the old topic. After a successful read, the caller must also verify that the
    *     topic ID has not changed.
    */
-  default List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    return log.read(
-        range.offset(), range.maxRecords(), range.maxBytes(), range.isolation(), cancellation);
-  }
-
-  /** Like {@link #read}, but holds no thread during a leader election. Call it on a worker. */
   default Uni<List<StoredRecord>> readWhenAvailable(
       LogSnapshot log, ReadRange range, BrokerWait wait) {
-    return Uni.createFrom().item(read(log, range, wait.cancellation()));
+    return Uni.createFrom()
+        .item(
+            log.read(
+                range.offset(),
+                range.maxRecords(),
+                range.maxBytes(),
+                range.isolation(),
+                wait.cancellation()));
   }
 
-  /** Returns a snapshot for {@link #read}, even if the partition is not indexed. */
+  /** Returns a snapshot for {@link #readWhenAvailable}, even if the partition is not indexed. */
   default Uni<LogSnapshot> snapshotForRead(TopicPartition partition, BrokerWait wait) {
     return Uni.createFrom().item(snapshot(partition));
   }
@@ -204,8 +206,4 @@ public interface LogSource {
    * values.
    */
   long stalenessMs();
-
-  default long stalenessMs(TopicPartition partition) {
-    return logs(partition.topic()).stalenessMs(partition.partition(), stalenessMs());
-  }
 }

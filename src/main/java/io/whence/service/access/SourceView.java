@@ -156,12 +156,6 @@ final class SourceView implements LogSource {
   }
 
   @Override
-  public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    requireRecords(range.partition().topic());
-    return source.read(log, range, cancellation);
-  }
-
-  @Override
   public Uni<List<StoredRecord>> readWhenAvailable(
       LogSnapshot log, ReadRange range, BrokerWait wait) {
     requireRecords(range.partition().topic());
@@ -184,12 +178,6 @@ final class SourceView implements LogSource {
   @Override
   public long stalenessMs() {
     return source.stalenessMs();
-  }
-
-  @Override
-  public long stalenessMs(TopicPartition partition) {
-    require(partition.topic());
-    return source.stalenessMs(partition);
   }
 
   private Resource resource(String topic) {

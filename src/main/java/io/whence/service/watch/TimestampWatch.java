@@ -276,18 +276,17 @@ final class TimestampWatch implements WatchRouter.Owner {
                 .resolver()
                 .resolveFromLog(
                     log, target.lookup().position(), watchPlan.isolation(), scope.cancellation());
-    TimestampProtos converter =
-        new TimestampProtos(
-            watches.clock().millis(), watchPlan.source().stalenessMs(target.partition()));
+    PartitionLogs logs = watchPlan.source().logs(target.partition().topic());
+    int partition = target.partition().partition();
+    long stalenessMs = logs.stalenessMs(partition, watchPlan.source().stalenessMs());
+    TimestampProtos converter = new TimestampProtos(watches.clock().millis(), stalenessMs);
     if (resolution.outcome() != Outcome.FOUND) {
       return Optional.empty();
     }
     TimestampAnswer.Builder answer =
-        converter.answer(target.partition().partition(), target.lookup(), resolution).toBuilder();
+        converter.answer(partition, target.lookup(), resolution).toBuilder();
     answer.setUntimedCount(log.untimedCount());
-    PartitionLogs logs = watchPlan.source().logs(target.partition().topic()).asOfNow();
-    Protos.setAge(
-        logs.compactionCheckAgeMs(target.partition().partition()), answer::setCompactionCheckAgeMs);
+    Protos.setAge(logs.asOfNow().compactionCheckAgeMs(partition), answer::setCompactionCheckAgeMs);
     return Optional.of(answer.build());
   }
 

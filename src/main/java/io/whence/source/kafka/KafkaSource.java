@@ -274,11 +274,6 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
-  public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    return components.recordReads.read(log, range, cancellation);
-  }
-
-  @Override
   public Uni<List<StoredRecord>> readWhenAvailable(
       LogSnapshot log, ReadRange range, BrokerWait wait) {
     return components.recordReads.readWhenAvailable(log, range, wait);

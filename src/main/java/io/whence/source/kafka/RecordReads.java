@@ -142,11 +142,8 @@ final class RecordReads {
     FollowedTopic topic = servedTopics.require(range.partition().topic());
     return LeaderBounds.query(admin, topic, List.of(number), retries, wait)
         .map(logs -> logs.snapshot(number)) // Throws if the partition is still unavailable.
-        .map(unused -> read(log, range, wait.cancellation()));
-  }
-
-  List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    return read(pageScan(log, range, cancellation, fetcher -> {}), range, cancellation);
+        .map(unused -> pageScan(log, range, wait.cancellation(), fetcher -> {}))
+        .map(scan -> read(scan, range, wait.cancellation()));
   }
 
   private List<StoredRecord> read(

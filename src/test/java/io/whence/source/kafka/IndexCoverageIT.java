@@ -229,7 +229,8 @@ class IndexCoverageIT {
             .snapshot(0);
     assertThat(log.bounds(IsolationLevel.READ_COMMITTED)).isEqualTo(new LogBounds(0, RECORDS));
     assertThat(
-            source.read(
+            KafkaSourceRig.read(
+                source,
                 BrokerWait.block(
                     Cancellation.NONE, wait -> source.snapshotForRead(partition, wait)),
                 new ReadRange(partition, 7, 1, 1, IsolationLevel.READ_COMMITTED),

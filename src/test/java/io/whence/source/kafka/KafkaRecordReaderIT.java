@@ -159,9 +159,11 @@ class KafkaRecordReaderIT {
         KafkaSourceRig.open(directory, client("admin"), "recreated", Duration.ofHours(1))) {
       await().atMost(LIMIT).ignoreExceptions().until(() -> end(rig, partition) == 10);
       LogSnapshot log = rig.source().snapshot(partition);
-      assertThat(rig.source().read(log, from("recreated", 2), Cancellation.NONE)).hasSize(8);
+      assertThat(KafkaSourceRig.read(rig.source(), log, from("recreated", 2), Cancellation.NONE))
+          .hasSize(8);
       Optional<TopicId> id = rig.source().topic("recreated").topicId();
-      Supplier<?> read = () -> rig.source().read(log, from("recreated", 2), Cancellation.NONE);
+      Supplier<?> read =
+          () -> KafkaSourceRig.read(rig.source(), log, from("recreated", 2), Cancellation.NONE);
       admin.deleteTopics(List.of("recreated")).all().get();
       await().atMost(LIMIT).until(KafkaRecordReaderIT::tryRecreate);
       produce("recreated", 12);

@@ -190,7 +190,7 @@ class KafkaSourceIT {
 
     KafkaWait.run(
         () ->
-            assertThatThrownBy(() -> rig.source().read(log, range, waiter))
+            assertThatThrownBy(() -> KafkaSourceRig.read(rig.source(), log, range, waiter))
                 .isInstanceOfSatisfying(
                     WhenceException.class,
                     failure ->

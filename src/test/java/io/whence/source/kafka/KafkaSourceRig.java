@@ -6,8 +6,13 @@ import io.whence.kafka.client.ScriptedCluster;
 import io.whence.kafka.protocol.fetch.FetchEvents;
 import io.whence.kafka.protocol.fetch.FetchLimits;
 import io.whence.kafka.protocol.fetch.ReplicaFetcher;
+import io.whence.log.LogSnapshot;
+import io.whence.log.StoredRecord;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
+import io.whence.model.Cancellation;
+import io.whence.source.BrokerWait;
+import io.whence.source.ReadRange;
 import io.whence.source.kafka.index.IndexLimits;
 import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.StartPoint;
@@ -15,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -159,6 +165,12 @@ public final class KafkaSourceRig implements AutoCloseable {
 
   public KafkaSource source() {
     return source;
+  }
+
+  /** Reads a page on the calling thread. */
+  static List<StoredRecord> read(
+      KafkaSource source, LogSnapshot log, ReadRange range, Cancellation cancellation) {
+    return BrokerWait.block(cancellation, wait -> source.readWhenAvailable(log, range, wait));
   }
 
   @Override

@@ -62,7 +62,8 @@ class KnownBrokersIT {
         LogSnapshot log =
             BrokerWait.block(Cancellation.NONE, wait -> source.snapshotForRead(partition, wait));
         assertThat(
-                source.read(log, new ReadRange(partition, 0, 1, 1, isolation), Cancellation.NONE))
+                KafkaSourceRig.read(
+                    source, log, new ReadRange(partition, 0, 1, 1, isolation), Cancellation.NONE))
             .as("a consumer")
             .hasSize(1);
       }

@@ -90,7 +90,7 @@ class RackIT {
     cluster.broker(2).pause();
     await("the replica becomes stale while the leader is paused")
         .atMost(LIMIT)
-        .until(() -> source.stalenessMs(PARTITION) > 2_500);
+        .until(() -> stalenessMs(source) > 2_500);
     assertThat(source.health().partitions().failing()).isZero();
     cluster.broker(2).resume();
 
@@ -98,10 +98,11 @@ class RackIT {
     long killedNanos = System.nanoTime();
     await("the leader takes over")
         .atMost(Duration.ofSeconds(25))
-        .until(
-            () ->
-                source.stalenessMs(PARTITION) + 500
-                    < (System.nanoTime() - killedNanos) / 1_000_000);
+        .until(() -> stalenessMs(source) + 500 < (System.nanoTime() - killedNanos) / 1_000_000);
+  }
+
+  private static long stalenessMs(KafkaSource source) {
+    return source.logs(PARTITION.topic()).stalenessMs(PARTITION.partition(), source.stalenessMs());
   }
 
   private static void write(KafkaCluster cluster) throws Exception {
