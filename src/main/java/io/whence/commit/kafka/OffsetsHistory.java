@@ -3,12 +3,10 @@ package io.whence.commit.kafka;
 import io.whence.commit.format.OffsetChanges;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.GrouplessConsumer;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
-import io.whence.model.IsolationLevel;
 import io.whence.model.KafkaWait;
 import io.whence.model.WhenceException;
 import java.time.Duration;
@@ -19,6 +17,7 @@ import java.util.concurrent.Semaphore;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -105,12 +104,18 @@ final class OffsetsHistory {
     }
   }
 
+  /** The consumer joins no group, commits nothing and never resets its position. */
   private Map<String, Object> settings() {
-    return GrouplessConsumer.settings(
-        clients.withKnownBrokers(ClientSettings.admin(options, "history")),
-        IsolationLevel.READ_COMMITTED,
-        MAX_POLL_RECORDS,
-        options.requestTimeout());
+    Map<String, Object> settings = ClientSettings.admin(options, "history");
+    int timeoutMs = Math.toIntExact(options.requestTimeout().toMillis());
+    settings.remove(ConsumerConfig.GROUP_ID_CONFIG);
+    settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+    settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+    settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+    settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, MAX_POLL_RECORDS);
+    settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs);
+    settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+    return clients.withKnownBrokers(settings);
   }
 
   private OffsetChanges read(

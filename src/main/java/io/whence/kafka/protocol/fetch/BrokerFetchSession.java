@@ -2,6 +2,7 @@ package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.BrokerClient;
+import io.whence.kafka.client.ProtocolVersions;
 import io.whence.kafka.protocol.fetch.PartitionFetchState.RequestedPartition;
 import io.whence.model.ErrorReason;
 import java.util.ArrayList;
@@ -13,10 +14,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.FetchSessionHandler;
+import org.apache.kafka.clients.FetchSessionHandler.FetchRequestData;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -42,6 +46,8 @@ final class BrokerFetchSession {
   private static final long CONNECT_POLL_MS = 20;
   private static final long DEMAND_POLL_MS = 25;
   private static final long RACK_SUSPENSION_MS = 30_000;
+  private static final int NO_REPLICA = -1;
+  private static final int MIN_BYTES = 1;
 
   private final FetcherContext context;
   private final BrokerClient client;
@@ -266,7 +272,7 @@ final class BrokerFetchSession {
             builder.add(partition, requested.state().toPartitionData(requested, partitionBytes)));
     int maxBytes = FetchPacer.maxBytes(requestedPartitions.values(), budget.maxBytes());
     FetchRequest.Builder request =
-        FetchRequests.of(builder.build(), maxBytes, waitMs)
+        fetchRequest(builder.build(), maxBytes, waitMs)
             .rackId(nowMs < rackSuspendedUntilMs ? "" : context.rack());
     if (handler != session) {
       request.metadata(FetchMetadata.LEGACY); // The broker must not create a second session.
@@ -454,7 +460,7 @@ final class BrokerFetchSession {
     inFlight = new InFlightFetch(session, Map.of(), context.nanos());
     client.send(
         node,
-        FetchRequests.of(session.newBuilder().build(), budget.maxBytes(), 0),
+        fetchRequest(session.newBuilder().build(), budget.maxBytes(), 0),
         budget.timeoutMs(),
         response -> inFlight = null);
     return false;
@@ -466,5 +472,25 @@ final class BrokerFetchSession {
 
   private String brokerName() {
     return BrokerClient.describe(node);
+  }
+
+  /**
+   * Builds a READ_UNCOMMITTED request. The broker may wait up to {@code waitMs} for new records.
+   */
+  static FetchRequest.Builder fetchRequest(FetchRequestData data, int maxBytes, int waitMs) {
+    boolean byName = !data.canUseTopicIds();
+    return new FetchRequest.Builder(
+            ProtocolVersions.FETCH_BY_NAME,
+            byName ? ProtocolVersions.FETCH_BY_NAME : ProtocolVersions.newest(ApiKeys.FETCH),
+            NO_REPLICA,
+            NO_REPLICA,
+            waitMs,
+            MIN_BYTES,
+            data.toSend())
+        .isolationLevel(IsolationLevel.READ_UNCOMMITTED)
+        .setMaxBytes(maxBytes)
+        .metadata(data.metadata())
+        .removed(data.toForget())
+        .replaced(data.toReplace());
   }
 }

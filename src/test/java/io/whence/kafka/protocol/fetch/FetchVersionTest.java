@@ -25,7 +25,7 @@ class FetchVersionTest {
     session.add(
         new TopicPartition("orders", 0),
         new FetchRequest.PartitionData(TopicIds.toKafka(id), 0, -1, 1, Optional.empty()));
-    return FetchRequests.of(session.build(), 1, 0);
+    return BrokerFetchSession.fetchRequest(session.build(), 1, 0);
   }
 
   @Test
