@@ -599,6 +599,8 @@
           <argLine>@{argLine} ${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
           <forkCount>${failsafe.forks}</forkCount>
           <reuseForks>true</reuseForks>
+          <!-- The same on every machine, and it ends with short classes, so that the forks finish together. -->
+          <runOrder>reversealphabetical</runOrder>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <includes>
             <include>**/*IT.java</include>
