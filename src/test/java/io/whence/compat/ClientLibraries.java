@@ -29,11 +29,16 @@ import javax.tools.ToolProvider;
 final class ClientLibraries {
   // These rely on gofmt's layout, which CI enforces.
   private static final Pattern GO_FUNCTION =
-      Pattern.compile("(?m)^func (?:\\((?:\\w+ )?(\\*?[A-Z]\\w*)\\) )?([A-Z]\\w*\\([^{]*?) \\{");
+      Pattern.compile("(?m)^func (?:\\((?:\\w+ )?(\\*?[A-Z]\\w*)\\) )?([A-Z]\\w*[(\\[][^{]*?) \\{");
   private static final Pattern GO_NAME = Pattern.compile("(?m)^(?:const|var|type) [A-Z]\\w*");
   private static final Pattern GO_STRUCT =
       Pattern.compile("(?ms)^type ([A-Z]\\w*) struct \\{$(.*?)^}");
   private static final Pattern GO_FIELDS = Pattern.compile("(?m)^\t([A-Z]\\w*(?:, \\w+)*) +(\\S+)");
+  private static final Pattern GO_EMBEDDED = Pattern.compile("(?m)^\t([A-Z]\\w*) *(?://.*)?$");
+
+  /** Matched as a whole, because an added method breaks the callers' implementations. */
+  private static final Pattern GO_INTERFACE =
+      Pattern.compile("(?ms)^type [A-Z]\\w* interface \\{$.*?^}");
 
   private ClientLibraries() {}
 
@@ -52,7 +57,11 @@ final class ClientLibraries {
 
   private static List<Path> files(String directory, String suffix) throws IOException {
     try (Stream<Path> files = Files.list(Path.of(directory))) {
-      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+      return files
+          .filter(file -> file.toString().endsWith(suffix))
+          .filter(file -> !file.toString().endsWith("_test.go"))
+          .sorted()
+          .toList();
     }
   }
 
@@ -61,11 +70,17 @@ final class ClientLibraries {
     for (Path file : files) {
       String source = Files.readString(file);
       GO_NAME.matcher(source).results().forEach(name -> names.add(name.group()));
+      for (Matcher type = GO_INTERFACE.matcher(source); type.find(); ) {
+        names.add(type.group().replaceAll("(?:\\s|//.*)+", " "));
+      }
       for (Matcher function = GO_FUNCTION.matcher(source); function.find(); ) {
         String receiver = function.group(1) == null ? "" : "(" + function.group(1) + ") ";
         names.add("func " + receiver + function.group(2).replaceAll("\\s+", " "));
       }
       for (Matcher struct = GO_STRUCT.matcher(source); struct.find(); ) {
+        for (Matcher embedded = GO_EMBEDDED.matcher(struct.group(2)); embedded.find(); ) {
+          names.add("type " + struct.group(1) + " embeds " + embedded.group(1));
+        }
         for (Matcher fields = GO_FIELDS.matcher(struct.group(2)); fields.find(); ) {
           for (String field : fields.group(1).split(", ")) {
             names.add("field " + struct.group(1) + "." + field + " " + fields.group(2));
@@ -86,10 +101,9 @@ final class ClientLibraries {
         unit.getTypeDecls().forEach(type -> addJava("", type, names));
       }
     }
-    return names;
+    return names.stream().distinct().toList();
   }
 
-  /** A compact constructor is listed with its record's components. */
   private static void addJava(String owner, Tree tree, List<String> names) {
     if (tree instanceof ClassTree type && isPublic(type.getModifiers().getFlags())) {
       String name = owner + type.getSimpleName();
@@ -98,6 +112,9 @@ final class ClientLibraries {
         names.add(name + " extends " + type.getExtendsClause());
       }
       type.getImplementsClause().forEach(parent -> names.add(name + " implements " + parent));
+      if (type.getKind() == Tree.Kind.RECORD) {
+        addRecordMembers(name, type, names);
+      }
       type.getMembers().forEach(member -> addJava(name + ".", member, names));
     } else if (tree instanceof MethodTree method && isPublic(method.getModifiers().getFlags())) {
       names.add(
@@ -112,6 +129,19 @@ final class ClientLibraries {
     } else if (tree instanceof VariableTree field && isPublic(field.getModifiers().getFlags())) {
       names.add(owner + field.getName() + " " + field.getType());
     }
+  }
+
+  /** Lists a record's implicit constructor and accessors as if they were declared. */
+  private static void addRecordMembers(String name, ClassTree type, List<String> names) {
+    List<Tree> components = new ArrayList<>();
+    for (Tree member : type.getMembers()) {
+      if (member instanceof VariableTree field
+          && !field.getModifiers().getFlags().contains(Modifier.STATIC)) {
+        components.add(field.getType());
+        names.add("%s.%s[] returns %s throws []".formatted(name, field.getName(), field.getType()));
+      }
+    }
+    names.add("%s.<init>%s returns void throws []".formatted(name, components));
   }
 
   private static boolean isPublic(Set<Modifier> modifiers) {
