@@ -10,14 +10,17 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The files recorded from one release. The README in {@link #ROOT} describes them. */
 record Baseline(String release) {
   static final Path ROOT = Path.of("src/test/resources/compat").toAbsolutePath();
-  static final List<String> SNAPSHOTS = List.of("stopped", "killed");
+  static final String LAST_SNAPSHOT = "killed";
+  static final List<String> SNAPSHOTS = List.of("stopped", LAST_SNAPSHOT);
   private static final String FIRST_RELEASE = "44194ec";
   private static final String SECOND_RELEASE = "b2346258";
+  private static final String THIRD_RELEASE = "28e913a1";
   private static final Duration TAR_TIMEOUT = Duration.ofMinutes(1);
 
   static List<Baseline> all() throws IOException {
@@ -30,16 +33,19 @@ record Baseline(String release) {
     }
   }
 
-  /** Returns all baselines but the first, which had no cluster mode, HTTP API or libraries. */
-  static List<Baseline> sinceClusterMode() throws IOException {
-    return all().stream().filter(baseline -> !baseline.release.equals(FIRST_RELEASE)).toList();
+  /** Returns whether the release has cluster mode, the HTTP API and the client libraries. */
+  boolean hasClusterMode() {
+    return !release.equals(FIRST_RELEASE);
   }
 
-  /** Returns the baselines of the releases with event time, decoding and replay. */
-  static List<Baseline> sinceEventTime() throws IOException {
-    return sinceClusterMode().stream()
-        .filter(baseline -> !baseline.release.equals(SECOND_RELEASE))
-        .toList();
+  /** Returns whether the release has event time, decoding and replay. */
+  boolean hasEventTime() {
+    return hasClusterMode() && !release.equals(SECOND_RELEASE);
+  }
+
+  /** Returns whether the release is older than 1.0.0. */
+  boolean predatesVersion1() {
+    return List.of(FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE).contains(release);
   }
 
   /** Returns the lines of a file in {@link #ROOT} that are neither blank nor comments. */
@@ -66,6 +72,24 @@ record Baseline(String release) {
     List<String> lines = Files.readAllLines(file(name));
     assertThat(lines).as(name).isNotEmpty();
     return lines;
+  }
+
+  /** Runs the commands and writes their results to {@code NAME-results.jsonl}. */
+  void writeResults(String name, List<String> commands, Function<String, CliResult> runner)
+      throws IOException {
+    write(name + "-results.jsonl", commands.stream().map(runner).map(CliResult::toJson).toList());
+  }
+
+  /** Repeats the commands of {@link #writeResults}, and compares their results. */
+  void assertResults(String name, Function<String, CliResult> runner) throws IOException {
+    for (String line : read(name + "-results.jsonl")) {
+      CliResult released = CliResult.fromJson(line);
+      runner
+          .apply(released.command())
+          .assertCompatibleWith(
+              predatesVersion1() ? released.withVersion1Corrections() : released,
+              release + " " + name);
+    }
   }
 
   /** Asserts that each list contains all entries of the baseline file that its key names. */

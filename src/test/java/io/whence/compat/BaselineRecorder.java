@@ -47,7 +47,7 @@ class BaselineRecorder {
       try (RecordsServer server = new RecordsServer(baseline, home, broker)) {
         server.awaitIndexed();
         for (InterruptedReplay replay : InterruptedReplay.values()) {
-          replay.interrupt(server, broker);
+          replay.interrupt(server, broker, home);
         }
         server.stop();
       }
@@ -65,12 +65,11 @@ class BaselineRecorder {
         RecordsServer server =
             new RecordsServer(baseline, baseline.unpack("records", work), broker)) {
       server.awaitIndexed();
-      baseline.write(
-          "records-results.jsonl",
-          Baseline.commands("record-commands.txt", sources).stream()
-              .map(server::run)
-              .map(CliResult::toJson)
-              .toList());
+      baseline.writeResults(
+          "records", Baseline.commands("record-commands.txt", sources), server::run);
+      Files.copy(Baseline.ROOT.resolve("profiles.yaml"), baseline.file("profiles.yaml"));
+      SavedConnections profiles = SavedConnections.install(baseline, work, server, broker);
+      baseline.writeResults("profiles", Baseline.script("profile-commands.txt"), profiles::run);
       for (String source : sources) {
         baseline.write(
             source + "-fetched-records.txt",
@@ -108,9 +107,7 @@ class BaselineRecorder {
         ClusterNode node = new ClusterNode(baseline, baseline.unpack("node", work), broker)) {
       node.awaitIndexedFrom(0);
       baseline.write("node-fetched-records.txt", List.of(String.valueOf(node.fetchedRecords())));
-      baseline.write(
-          "node-results.jsonl",
-          requests.stream().map(node.http()::run).map(CliResult::toJson).toList());
+      baseline.writeResults("node", requests, node.http()::run);
     }
   }
 
@@ -155,21 +152,21 @@ class BaselineRecorder {
     assertThat(deployment.run("resolve --topic orders --latest --source live").exitCode()).isZero();
   }
 
-  private static void recordResults(Baseline baseline, Path work) throws IOException {
+  private static void recordResults(Baseline baseline, Path work) throws Exception {
     List<String> commands = Baseline.commands("commands.txt", List.of("embedded", "live", "old"));
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("broker", work))) {
       for (String snapshot : Baseline.SNAPSHOTS) {
         try (Deployment deployment = Deployment.restore(baseline.unpack(snapshot, work), broker)) {
-          baseline.write(
-              snapshot + "-results.jsonl",
-              commands.stream().map(deployment::run).map(CliResult::toJson).toList());
+          baseline.writeResults(snapshot, commands, deployment::run);
           assertThat(baseline.read(snapshot + "-results.jsonl"))
               .noneMatch(result -> result.contains("DAMAGED_LOG"));
           baseline.write(snapshot + "-reused-files.txt", deployment.reusedFiles());
           baseline.write(
               snapshot + "-fetched-records.txt",
               List.of(String.valueOf(deployment.fetchedRecords())));
-          write(baseline, PublicNames.ofServer(deployment.server()));
+          if (snapshot.equals(Baseline.LAST_SNAPSHOT)) {
+            write(baseline, PublicNames.ofServer(deployment.server(), broker));
+          }
         }
       }
     }

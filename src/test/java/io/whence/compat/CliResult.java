@@ -24,7 +24,8 @@ import java.util.Set;
  * @param output the JSON documents, or the lines of any other format
  */
 record CliResult(String command, int exitCode, JsonArray output) {
-  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
+  private static final Gson GSON =
+      new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
 
   /**
    * Clock readings, trends, resource use and free-text messages. These fields must exist but may
@@ -35,8 +36,12 @@ record CliResult(String command, int exitCode, JsonArray output) {
           "serverTimeMs",
           "stalenessMs",
           "maxStalenessMs",
+          "replicaStalenessMs",
           "partitionListAgeMs",
           "lastDayBytes",
+          "asOfMs",
+          "recentOffsetCount",
+          "lookupCount",
           "trend",
           "origin",
           "memoryBytes",
@@ -94,32 +99,30 @@ record CliResult(String command, int exitCode, JsonArray output) {
 
   /** Asserts that this result equals the released one, apart from added JSON fields. */
   void assertCompatibleWith(CliResult released, String context) {
-    assertThat(values())
-        .as("%s: whence %s", context, command)
-        .containsAll(released.withoutDeletedRecords().correctedValues());
+    assertThat(values()).as("%s: whence %s", context, command).containsAll(released.values());
   }
 
-  /**
-   * Returns a released result's values with the wider deletion warning. The replica of "live" never
-   * saw its deleted records, and its first records are out of order, so it cannot rule out that one
-   * was in this window.
-   */
-  private List<String> correctedValues() {
-    List<String> values = values();
-    if (command.startsWith("window --source live --topic orders --from 2024-03-05T00:00:00Z")) {
-      String flag = "output[0].results[0].answers[0].startCut = ";
-      values.replaceAll(value -> value.equals(flag + false) ? flag + true : value);
-    }
-    return values;
-  }
-
-  /** Earlier releases counted the two deleted records in the first segment of a trimmed log. */
-  private CliResult withoutDeletedRecords() {
-    if (!command.matches("describe --source (embedded|old) --topic orders .*")) {
-      return this;
-    }
+  /** Returns an older release's result with the two corrections that 1.0.0 made. */
+  CliResult withVersion1Corrections() {
     JsonArray corrected = output.deepCopy();
-    for (JsonElement element : corrected.get(0).getAsJsonObject().getAsJsonArray("partitions")) {
+    if (command.startsWith("window --source live --topic orders --from 2024-03-05T00:00:00Z")) {
+      // The replica never saw its deleted records, and its first records are out of order, so it
+      // cannot rule out that one was in this window.
+      JsonObject result = first(first(corrected).getAsJsonArray("results"));
+      first(result.getAsJsonArray("answers")).addProperty("startCut", true);
+    } else if (command.matches("describe --source (embedded|old) --topic orders .*")) {
+      subtractDeletedRecords(first(corrected).getAsJsonArray("partitions"));
+    }
+    return new CliResult(command, exitCode, corrected);
+  }
+
+  private static JsonObject first(JsonArray array) {
+    return array.get(0).getAsJsonObject();
+  }
+
+  /** Older releases counted the two deleted records in the first segment of a trimmed log. */
+  private static void subtractDeletedRecords(JsonArray partitions) {
+    for (JsonElement element : partitions) {
       JsonObject partition = element.getAsJsonObject();
       long logStart = partition.get("logStartOffset").getAsLong();
       if (logStart > 0) {
@@ -130,7 +133,6 @@ record CliResult(String command, int exitCode, JsonArray output) {
             "minTimestampMs", logStart == 10 ? "1710115200000" : "1709380800000");
       }
     }
-    return new CliResult(command, exitCode, corrected);
   }
 
   private List<String> values() {

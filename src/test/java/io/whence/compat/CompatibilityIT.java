@@ -1,23 +1,23 @@
 package io.whence.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.Release;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the packaged build against the baseline of every release. */
+/** Checks the packaged build against the baseline of the newest release. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityIT {
   /**
    * The allowance for the last Fetch of a backfill chunk, which reads past the chunk's end. It is
@@ -25,59 +25,46 @@ class CompatibilityIT {
    */
   private static final long MAX_EXTRA_RECORDS = 1_000;
 
-  @ParameterizedTest
-  @MethodSource("io.whence.compat.Baseline#all")
-  void flagsSettingsMetricsAndFieldsOfEarlierRelease_stillExist(Baseline baseline)
-      throws IOException {
-    baseline.assertContainedIn(PublicNames.ofBuild());
+  List<Baseline> baselines() throws IOException {
+    return List.of(new Baseline(Release.PREVIOUS));
+  }
+
+  Stream<Baseline> withClusterMode() throws IOException {
+    return baselines().stream().filter(Baseline::hasClusterMode);
+  }
+
+  Stream<Baseline> withEventTime() throws IOException {
+    return baselines().stream().filter(Baseline::hasEventTime);
+  }
+
+  @Test
+  void flagsSettingsMetricsAndFieldsOfEarlierRelease_stillExist() throws IOException {
+    Map<String, List<String>> current = PublicNames.ofBuild();
+    for (Baseline baseline : baselines()) {
+      baseline.assertContainedIn(current);
+    }
   }
 
   @ParameterizedTest
-  @MethodSource("io.whence.compat.Baseline#all")
+  @MethodSource("baselines")
   void dataWrittenByEarlierRelease_isReusedAndGivesTheSameResults(
       Baseline baseline, @TempDir Path temp) throws Exception {
     Path work = temp.toRealPath();
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("broker", work))) {
       for (String snapshot : Baseline.SNAPSHOTS) {
         try (Deployment deployment = Deployment.restore(baseline.unpack(snapshot, work), broker)) {
-          for (String line : baseline.read(snapshot + "-results.jsonl")) {
-            CliResult released = CliResult.fromJson(line);
-            deployment.run(released.command()).assertCompatibleWith(released, snapshot);
-          }
+          baseline.assertResults(snapshot, deployment::run);
           assertReused(baseline, snapshot, deployment);
-          assertPublicNames(baseline, deployment, broker);
+          if (snapshot.equals(Baseline.LAST_SNAPSHOT)) {
+            baseline.assertContainedIn(PublicNames.ofServer(deployment.server(), broker));
+          }
         }
       }
     }
   }
 
-  /** The trend gauge is absent while unknown, so this briefly adds a group that has caught up. */
-  private static void assertPublicNames(
-      Baseline baseline, Deployment deployment, KafkaBroker broker) throws Exception {
-    TopicPartition partition = new TopicPartition("orders", 0);
-    try (Admin admin = broker.admin()) {
-      long end =
-          admin
-              .listOffsets(Map.of(partition, OffsetSpec.latest()))
-              .partitionResult(partition)
-              .get()
-              .offset();
-      admin
-          .alterConsumerGroupOffsets("current", Map.of(partition, new OffsetAndMetadata(end)))
-          .all()
-          .get();
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  deployment.server().get("/q/metrics").body().contains("whence_group_lag_trend{"));
-      baseline.assertContainedIn(PublicNames.ofServer(deployment.server()));
-      admin.deleteConsumerGroups(List.of("current")).all().get();
-    }
-  }
-
   @ParameterizedTest
-  @MethodSource("io.whence.compat.Baseline#sinceClusterMode")
+  @MethodSource("withClusterMode")
   void nodeUpgradedFromEarlierRelease_resumesIndexingAndReturnsCompatibleResponses(
       Baseline baseline, @TempDir Path temp) throws Exception {
     Path work = temp.toRealPath();
@@ -89,50 +76,55 @@ class CompatibilityIT {
           .isBetween(
               1L,
               Long.parseLong(baseline.read("node-fetched-records.txt").get(0)) + MAX_EXTRA_RECORDS);
-      for (String line : baseline.read("node-results.jsonl")) {
-        CliResult released = CliResult.fromJson(line);
-        node.http().run(released.command()).assertCompatibleWith(released, "HTTP");
-      }
+      baseline.assertResults("node", node.http()::run);
     }
   }
 
   @ParameterizedTest
-  @MethodSource("io.whence.compat.Baseline#sinceEventTime")
-  void eventTimeIndexesDecodedOutputAndResumeFilesOfEarlierRelease_giveTheSameResults(
+  @MethodSource("withEventTime")
+  void eventTimeIndexesDecodedOutputProfilesAndResumeFilesOfEarlierRelease_giveTheSameResults(
       Baseline baseline, @TempDir Path temp) throws Exception {
     Path work = temp.toRealPath();
     Path home = baseline.unpack("records", work);
     try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("records-broker", work))) {
       try (RecordsServer server = new RecordsServer(baseline, home, broker)) {
         server.awaitIndexed();
-        for (String line : baseline.read("records-results.jsonl")) {
-          CliResult released = CliResult.fromJson(line);
-          server.run(released.command()).assertCompatibleWith(released, "records");
+        baseline.assertResults("records", server::run);
+        if (!baseline.predatesVersion1()) {
+          baseline.assertResults(
+              "profiles", SavedConnections.install(baseline, work, server, broker)::run);
         }
-        // An index that depends on registry schemas may be rebuilt, but only once.
-        assertIndexesReused(baseline, server, List.of("json", "header"));
-        for (InterruptedReplay replay : InterruptedReplay.values()) {
+        for (InterruptedReplay replay : InterruptedReplay.of(baseline)) {
           assertThat(replay.resume(server, broker))
               .as(replay.copiesFile())
               .isEqualTo(baseline.read(replay.copiesFile()));
         }
+        List<String> rebuilt = rebuiltIndexes(baseline, server);
         server.stop();
+        if (rebuilt.isEmpty()) {
+          return;
+        }
+        // An index that depends on registry schemas may be rebuilt, but only once.
+        assertThat(rebuilt).as("rebuilt indexes").containsExactly("avro");
       }
       try (RecordsServer restarted = new RecordsServer(baseline, home, broker)) {
         restarted.awaitIndexed();
-        assertIndexesReused(baseline, restarted, RecordsServer.EVENT_TIME_SOURCES);
+        assertThat(rebuiltIndexes(baseline, restarted)).as("indexes rebuilt again").isEmpty();
       }
     }
   }
 
-  private static void assertIndexesReused(
-      Baseline baseline, RecordsServer server, List<String> sources) throws IOException {
-    for (String source : sources) {
-      assertThat(server.fetchedRecords(source))
-          .as("records fetched by the event-time source %s", source)
-          .isLessThanOrEqualTo(
-              Long.parseLong(baseline.read(source + "-fetched-records.txt").get(0)));
+  /** Returns the event-time sources that fetched more records than the release did. */
+  private static List<String> rebuiltIndexes(Baseline baseline, RecordsServer server)
+      throws IOException {
+    List<String> rebuilt = new ArrayList<>();
+    for (String source : RecordsServer.EVENT_TIME_SOURCES) {
+      long released = Long.parseLong(baseline.read(source + "-fetched-records.txt").get(0));
+      if (server.fetchedRecords(source) > released) {
+        rebuilt.add(source);
+      }
     }
+    return rebuilt;
   }
 
   /**

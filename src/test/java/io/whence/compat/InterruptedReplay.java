@@ -17,12 +17,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -37,11 +38,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 enum InterruptedReplay {
   WINDOW("window", 2, "letters --from 2024-03-01T00:00:00Z --to 2024-03-01T00:02:00Z"),
   BY_KEY("by-key", 5, "letters --partition-by key --header kind=letter"),
-  FROM_FILE("from-file", 2, "--from-file HOME/letters.jsonl");
+  FROM_FILE("from-file", 2, "--from-file HOME/letters.jsonl"),
+  MERGED("merged", 3, "letters --partition-by key --drop-header kind"),
+  MERGED_FILE("merged-file", 3, "--from-file HOME/letters.jsonl --partition-by key");
 
   private static final int RECORDS = 120;
   private static final int LARGE_RECORD = 71;
-  private static final String SIZE_LIMIT = "max.message.bytes";
 
   private final String destination;
   private final int partitions;
@@ -53,6 +55,17 @@ enum InterruptedReplay {
     this.selection = selection;
   }
 
+  static List<InterruptedReplay> of(Baseline baseline) {
+    return Stream.of(values())
+        .filter(replay -> !replay.needsVersion2() || !baseline.predatesVersion1())
+        .toList();
+  }
+
+  /** Returns whether the result depends on the partitioner and merge flag of the resume file. */
+  private boolean needsVersion2() {
+    return this == MERGED || this == MERGED_FILE;
+  }
+
   /** Creates the destinations, and writes the topic {@code letters} and {@code letters.jsonl}. */
   static void prepare(KafkaBroker broker, Path home) throws IOException {
     Random random = new Random(1);
@@ -61,8 +74,7 @@ enum InterruptedReplay {
         var producer = RecordsWorkload.producer(broker)) {
       KafkaTopics.create(admin, "letters", 2);
       for (InterruptedReplay replay : values()) {
-        NewTopic topic = new NewTopic(replay.destination, replay.partitions, (short) 1);
-        KafkaTopics.create(admin, topic.configs(Map.of(SIZE_LIMIT, "2000")));
+        KafkaTopics.create(admin, replay.destination, replay.partitions);
       }
       for (int i = 0; i < RECORDS; i++) {
         byte[] noise = new byte[i == LARGE_RECORD ? 5000 : 30];
@@ -74,23 +86,37 @@ enum InterruptedReplay {
         record.headers().add("kind", "letter".getBytes(UTF_8));
         producer.send(record);
         lines.add(
-            "{\"partition\":%d,\"timestamp\":%d,\"value\":\"%s\"}".formatted(i % 2, time, value));
+            "{\"partition\":%d,\"timestamp\":%d,\"key\":\"k%d\",\"value\":\"%s\"}"
+                .formatted(i % 2, time, i % 15, value));
       }
     }
     Files.write(home.resolve("letters.jsonl"), lines);
   }
 
-  /** Runs the replay up to the large record, and then lets the destination accept that record. */
-  void interrupt(RecordsServer server, KafkaBroker broker)
+  /**
+   * Runs the replay up to the large record. A replay checks sizes before it saves its resume file,
+   * so the destination's limit is lowered only then.
+   */
+  void interrupt(RecordsServer server, KafkaBroker broker, Path home)
       throws ExecutionException, InterruptedException {
+    String firstRun = options() + " --rate 15" + (needsVersion2() ? " --partitioner crc32" : "");
     try (Admin admin = broker.admin()) {
-      server.replay(options(), 1);
+      var replay = CompletableFuture.runAsync(() -> server.replay(firstRun, 1));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> replay.isDone() || Files.exists(home.resolve(destination + "-resume.json")));
+      limitSize(admin, 2_000);
+      replay.get();
       assertThat(copies(broker)).as(destination).isNotEmpty().hasSizeLessThan(RECORDS);
-      var raise =
-          new AlterConfigOp(new ConfigEntry(SIZE_LIMIT, "100000"), AlterConfigOp.OpType.SET);
-      var topic = new ConfigResource(ConfigResource.Type.TOPIC, destination);
-      admin.incrementalAlterConfigs(Map.of(topic, List.of(raise))).all().get();
+      limitSize(admin, 100_000);
     }
+  }
+
+  private void limitSize(Admin admin, int bytes) throws ExecutionException, InterruptedException {
+    var limit = new ConfigEntry("max.message.bytes", String.valueOf(bytes));
+    var change = new AlterConfigOp(limit, AlterConfigOp.OpType.SET);
+    var topic = new ConfigResource(ConfigResource.Type.TOPIC, destination);
+    admin.incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
   }
 
   /** Finishes the replay, asserts that it left no gap, and returns the destination's records. */
@@ -106,13 +132,15 @@ enum InterruptedReplay {
     return "replay-" + destination + "-copies.txt";
   }
 
-  /** With compression, only the broker checks the size of a record. */
   private String options() {
     return "%s --to-topic %s --resume HOME/%<s-resume.json --compression gzip"
         .formatted(selection, destination);
   }
 
-  /** Keeps only the order that a replay guarantees: that of the copies from one partition. */
+  /**
+   * Keeps only the order that a replay guarantees: without a merge, that of the copies from one
+   * partition.
+   */
   private List<String> copies(KafkaBroker broker) {
     List<TopicPartition> all =
         IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(destination, i)).toList();
@@ -126,6 +154,7 @@ enum InterruptedReplay {
       long count = consumer.endOffsets(all).values().stream().mapToLong(end -> end).sum();
       await()
           .pollInSameThread()
+          .pollDelay(Duration.ZERO)
           .atMost(Duration.ofMinutes(1))
           .until(
               () -> {
@@ -136,7 +165,8 @@ enum InterruptedReplay {
     return copies.stream()
         .sorted(
             Comparator.<ConsumerRecord<String, String>>comparingInt(ConsumerRecord::partition)
-                .thenComparing(copy -> origin(copy).replaceFirst("\\d+$", "")))
+                .thenComparing(
+                    copy -> needsVersion2() ? "" : origin(copy).replaceFirst("\\d+$", "")))
         .map(InterruptedReplay::describe)
         .toList();
   }

@@ -14,6 +14,7 @@ import io.whence.ops.MetricNames;
 import io.whence.server.ServerProcess;
 import io.whence.testkit.Command;
 import io.whence.testkit.FreePorts;
+import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.TextCalls;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.ListTopicsRequest;
@@ -29,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -60,7 +62,10 @@ final class PublicNames {
             sorted(ErrorReason.getDescriptor().getValues().stream().map(value -> value.getName())));
   }
 
-  static Map<String, List<String>> ofServer(ServerProcess server) {
+  /** Adds a group that has caught up to the broker, because an unknown trend has no gauge. */
+  static Map<String, List<String>> ofServer(ServerProcess server, KafkaBroker broker)
+      throws ExecutionException, InterruptedException {
+    Workload.addCaughtUpGroup(broker);
     // The lag gauges appear after the first poll.
     String metrics =
         await()
@@ -69,7 +74,9 @@ final class PublicNames {
                 () -> server.get("/q/metrics").body(),
                 body ->
                     body.contains("whence_group_lag_messages{")
-                        && body.contains("whence_group_lag_seconds{"));
+                        && body.contains("whence_group_lag_seconds{")
+                        && body.contains("whence_group_lag_trend{")
+                        && body.contains("whence_group_lag_catch_up_seconds{"));
     return Map.of(
         "http-routes.txt",
             sorted(ROUTES.stream().filter(route -> server.get(route).statusCode() == 200)),

@@ -53,8 +53,19 @@ final class RecordsServer implements AutoCloseable {
     server = ServerProcess.start(home.resolve("data"), settings.toArray(String[]::new));
   }
 
+  String address() {
+    return "127.0.0.1:" + server.grpcPort();
+  }
+
+  String registryUrl() {
+    return registry.url();
+  }
+
+  /** Runs a CLI command, or an anonymous request in the form of {@link HttpCalls}. */
   CliResult run(String command) {
-    return CliResult.run(server.grpcPort(), command);
+    return command.startsWith("anonymous ")
+        ? new HttpCalls(server, Map.of()).run(command)
+        : CliResult.run(server.grpcPort(), command);
   }
 
   /** Runs a replay, in whose options {@code HOME} stands for the server's directory. */
@@ -62,7 +73,7 @@ final class RecordsServer implements AutoCloseable {
     String command = "replay " + options + " --apply --source live --timeout 60s";
     StringWriter output = new StringWriter();
     String[] args = command.replace("HOME", home.toString()).split(" ");
-    int exitCode = Invocation.run("127.0.0.1:" + server.grpcPort(), output, output, args);
+    int exitCode = Invocation.run(address(), output, output, args);
     assertThat(exitCode).as("%s%n%s", command, output).isEqualTo(expectedExitCode);
   }
 
@@ -72,6 +83,7 @@ final class RecordsServer implements AutoCloseable {
       String lookup = "resolve --source %s --topic by-%<s --max-timestamp".formatted(source);
       await()
           .atMost(Duration.ofMinutes(2))
+          .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(200))
           .until(() -> run(lookup), result -> result.exitCode() == 0);
     }

@@ -2,8 +2,10 @@ package io.whence.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Longs;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
+import com.google.protobuf.StringValue;
 import io.whence.decode.RegistryFixtures;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
@@ -87,6 +89,7 @@ final class RecordsWorkload {
     try (Admin admin = broker.admin();
         var producer = producer(broker)) {
       KafkaTopics.create(admin, "encoded", 1);
+      KafkaTopics.create(admin, "plain", 1);
       RecordsServer.EVENT_TIME_SOURCES.forEach(name -> KafkaTopics.create(admin, "by-" + name, 2));
       for (RegistryFixtures.Sample sample : RegistryFixtures.ALL.records()) {
         byte[] key = sample.key() ? sample.bytes() : null;
@@ -100,7 +103,19 @@ final class RecordsWorkload {
       for (String json : UNIONS) {
         producer.send(new ProducerRecord<>("encoded", 0, START_MS, null, avro(UNIONS_ID, json)));
       }
+      producer.send(deadLetter("Ada", 41));
+      producer.send(deadLetter("Grace", 42));
     }
+  }
+
+  /** Returns a Customer of {@code plain.proto} without a schema ID, and with binary headers. */
+  private static ProducerRecord<byte[], byte[]> deadLetter(String name, long number) {
+    // StringValue has the same encoding.
+    byte[] value = StringValue.of(name).toByteArray();
+    var record = new ProducerRecord<byte[], byte[]>("plain", 0, START_MS, null, value);
+    record.headers().add("kafka_dlt-original-offset", Longs.toByteArray(number));
+    record.headers().add("tenant", Longs.toByteArray(number));
+    return record;
   }
 
   /**

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -62,6 +63,15 @@ final class Workload {
           producer.commitTransaction();
         }
       }
+    }
+  }
+
+  static void addCaughtUpGroup(KafkaBroker broker) throws ExecutionException, InterruptedException {
+    TopicPartition partition = new TopicPartition("orders", 0);
+    try (Admin admin = broker.admin()) {
+      var ends = admin.listOffsets(Map.of(partition, OffsetSpec.latest()));
+      var end = new OffsetAndMetadata(ends.partitionResult(partition).get().offset());
+      admin.alterConsumerGroupOffsets("current", Map.of(partition, end)).all().get();
     }
   }
 

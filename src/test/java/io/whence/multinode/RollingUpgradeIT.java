@@ -133,7 +133,7 @@ class RollingUpgradeIT {
   }
 
   private static List<String> counts(String response) {
-    return Pattern.compile("(totals|counts): \\d+")
+    return Pattern.compile("(totals|counts|start_cut): \\w+")
         .matcher(response)
         .results()
         .map(count -> count.group())

@@ -12,7 +12,7 @@ import java.util.List;
 /** Builds earlier releases of Whence from the Git history, once per build directory. */
 public final class Release {
   /** The newest release. Its nodes must work in one cluster with those of this build. */
-  public static final String PREVIOUS = "28e913a1";
+  public static final String PREVIOUS = "f2d14eaf";
 
   private static final String JAR = "quarkus-app/quarkus-run.jar";
   private static final Duration TIMEOUT = Duration.ofMinutes(20);
