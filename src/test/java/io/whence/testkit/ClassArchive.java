@@ -55,14 +55,7 @@ public final class ClassArchive {
     return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off");
   }
 
-  /**
-   * The broker's archive does not depend on this build, so it is kept outside {@code target/},
-   * where it survives {@code mvn clean}.
-   */
   private static Path directory(String name) {
-    Path home = Path.of(System.getProperty("user.home"));
-    return name.equals("broker") && Files.isWritable(home)
-        ? home.resolve(".cache/whence-tests")
-        : Build.directory().resolve("target/cds");
+    return name.equals("broker") ? Build.cache() : Build.directory().resolve("target/cds");
   }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds earlier releases of Whence from the Git history, once per build directory. */
+/** Builds earlier releases of Whence from the Git history, once per user. */
 public final class Release {
   /** The newest release. Its nodes must work in one cluster with those of this build. */
   public static final String PREVIOUS = "f2d14eaf";
@@ -25,7 +25,7 @@ public final class Release {
     if (existing != null) {
       return Path.of(existing).toAbsolutePath();
     }
-    Path home = Build.directory().resolve("target/releases").resolve(PREVIOUS);
+    Path home = Build.cache().resolve("releases").resolve(PREVIOUS);
     if (!Files.exists(home.resolve(JAR))) {
       build(PREVIOUS, home);
     }
