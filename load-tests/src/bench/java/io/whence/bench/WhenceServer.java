@@ -43,21 +43,11 @@ public final class WhenceServer implements AutoCloseable {
    * @param settings additional settings, such as {@code whence.limits.calls-in-flight=10}
    */
   public static WhenceServer start(Path data, String... settings) {
-    return startJar(Path.of(System.getProperty("whence.jar")), data, settings);
-  }
-
-  /** Like {@link #start}, for another build of the server. */
-  public static WhenceServer startJar(Path jar, Path data, String... settings) {
-    return launch(jar, Machine.SERVER_OPTIONS, data, settings);
+    return startWith(Machine.SERVER_OPTIONS, data, settings);
   }
 
   /** Like {@link #start}, with other JVM options. */
   public static WhenceServer startWith(List<String> jvmOptions, Path data, String... settings) {
-    return launch(Path.of(System.getProperty("whence.jar")), jvmOptions, data, settings);
-  }
-
-  private static WhenceServer launch(
-      Path jar, List<String> jvmOptions, Path data, String... settings) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvmOptions);
@@ -66,7 +56,7 @@ public final class WhenceServer implements AutoCloseable {
     for (String setting : settings) {
       command.add("-D" + setting);
     }
-    command.addAll(List.of("-jar", jar.toString()));
+    command.addAll(List.of("-jar", System.getProperty("whence.jar")));
     Path log = data.resolveSibling(data.getFileName() + ".log");
     ProcessBuilder builder =
         new ProcessBuilder(command)

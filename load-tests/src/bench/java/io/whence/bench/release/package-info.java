@@ -1,2 +1,0 @@
-/** Compares this build with the previous release. */
-package io.whence.bench.release;
