@@ -16,27 +16,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs the checks and measurements of {@code load-tests/cluster} on a cluster of Whence nodes. */
+/** Runs the checks of {@code load-tests/cluster} on a cluster of Whence nodes. */
 @Command(
     name = "load-tests/cluster",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
-    description = "Check and measure packaged nodes against real brokers.")
+    description = "Check packaged nodes against real brokers.")
 public final class ClusterCampaign implements Callable<Integer> {
   private enum Mode {
     FAULTS,
     RESTARTS,
     HISTORY,
-    SCALE,
-    LATENCY,
     CONFORMANCE
   }
 
   @Spec private CommandLine.Model.CommandSpec spec;
 
-  @Parameters(
-      paramLabel = "MODE",
-      description = "faults, restarts, history, scale, latency or conformance.")
+  @Parameters(paramLabel = "MODE", description = "faults, restarts, history or conformance.")
   private Mode mode;
 
   @Option(names = "--minutes", description = "faults: duration. Every fault occurs at least once.")
@@ -53,17 +49,6 @@ public final class ClusterCampaign implements Callable<Integer> {
 
   @Option(names = "--kills", description = "history: node kills.")
   private int kills = 6;
-
-  @Option(names = "--partitions", description = "scale, latency: partitions.")
-  private int partitions = 1000;
-
-  @Option(names = "--records", description = "scale, latency: records per partition.")
-  private int records = 500;
-
-  @Option(
-      names = "--seconds",
-      description = "latency: duration, of which three quarters are warm-up.")
-  private int seconds = 60;
 
   @Option(names = "--nodes", description = "conformance: nodes.")
   private int nodes = 3;
@@ -83,8 +68,7 @@ public final class ClusterCampaign implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (IntStream.of(minutes, rounds, commits, kills, partitions, records, seconds, nodes)
-        .anyMatch(size -> size < 1)) {
+    if (IntStream.of(minutes, rounds, commits, kills, nodes).anyMatch(size -> size < 1)) {
       throw new CommandLine.ParameterException(spec.commandLine(), "Sizes must be positive.");
     }
     System.out.println("seed " + seed);
@@ -102,10 +86,6 @@ public final class ClusterCampaign implements Callable<Integer> {
         }
       }
       case HISTORY -> HistoryRun.run(commits, kills, random);
-      case SCALE -> ScaleMeasurement.run(new WideTopic(partitions, records), random);
-      case LATENCY ->
-          FanOutMeasurement.run(
-              new WideTopic(partitions, records), Duration.ofSeconds(seconds), random);
       case CONFORMANCE -> ConformanceRun.run(nodes);
     }
     return 0;
