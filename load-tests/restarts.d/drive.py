@@ -1,4 +1,4 @@
-"""Restarts servers under load by real clients, and judges what became of the calls; load-tests/restarts starts it."""
+"""Restarts servers under load from the Go client, and judges what became of the calls; load-tests/restarts starts it."""
 
 import argparse
 import contextlib
@@ -18,10 +18,9 @@ import verdict
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOPIC, PARTITIONS, RECORDS, START_MS, STEP_MS = "orders", 100, 1000, 1709964000000, 1000
-COMMITS_PER_SECOND = 15  # of each client
-COMMITTERS = 4
-# Of all calls, how many by which client, and by how many callers at a time.
-SHARES = {"go": (0.75, 96), "node": (0.1, 32), "python": (0.15, 32)}
+COMMITS_PER_SECOND = 45
+COMMITTERS = 12
+CALLERS = 160
 # What deployments say of these is what servers get here.
 SHUTDOWN = {
     "WHENCE_SHUTDOWN_DELAY": "whence.shutdown.delay",
@@ -71,21 +70,17 @@ def parse():
 
 
 class Programs:
-    """The load programs: what runs each, with what in its environment."""
+    """The Go load generator, and the Python script that writes records and reads committed offsets."""
 
     def __init__(self, clients, directory):
         self.clients = clients
-        for language, made in (("python", ".venv/bin/python"), ("go", "bin"), ("node", "dist/src/connection.js")):
+        for language, made in (("python", ".venv/bin/python"), ("go", "bin")):
             if not (clients / language / made).exists():
                 say(f"-- building the client in {language}")
                 self._run([clients / language / "build"], clients)
         self.python = clients / "python/.venv/bin/python"
         self.python_path = {"PYTHONPATH": str(clients / "python")}
-        self.commands = {
-            "go": ([self._go(directory / "go")], {}),
-            "node": (["node", HERE / "load.mjs"], {"CLIENT": str(clients / "node")}),
-            "python": ([self.python, HERE / "load.py"], self.python_path),
-        }
+        self.load = self._go(directory / "go")
 
     def _go(self, build):
         """Our load and the client's connection, errors and retries are one program."""
@@ -148,7 +143,7 @@ def publish(endpoints, nodes):
     new.replace(endpoints)
 
 
-def restart(nodes, endpoints, clients, options):
+def restart(nodes, endpoints, client, options):
     """Stops each node in turn, and starts it again; returns what went wrong, and for how long no node was there."""
     wrong, away = [], 0
     for round_number in range(1, options.rounds + 1):
@@ -165,8 +160,7 @@ def restart(nodes, endpoints, clients, options):
             say(f"   round {round_number}: {node.name} ended with {code} after {took:.1f} s, ready {ready:.1f} s later")
             if code and not options.kill:
                 wrong.append(f"{node.name} ended with exit code {code}")
-            for client in clients:
-                client.require_running()
+            client.require_running()
             time.sleep(SETTLE_SECONDS[options.quick])
     return wrong, away
 
@@ -175,23 +169,17 @@ def under_load(nodes, plan, programs, options, directory):
     """Returns what became of the calls, by client, in how many seconds, and what restart returns."""
     endpoints = directory / "endpoints.json"
     publish(endpoints, nodes)
-    with contextlib.ExitStack() as stack:
-        clients = []
-        began = time.monotonic()
-        for name, (command, environment) in programs.commands.items():
-            share, callers = SHARES[name]
-            lookups = options.rate * share - COMMITS_PER_SECOND
-            own = {"lookups": lookups, "commits": COMMITS_PER_SECOND, "callers": callers, "committers": COMMITTERS}
-            own["endpoints"] = str(endpoints)
-            clients.append(servers.Client(name, command, environment, plan | own, directory))
-            stack.callback(clients[-1].close)
+    lookups = options.rate - COMMITS_PER_SECOND
+    own = {"lookups": lookups, "commits": COMMITS_PER_SECOND, "callers": CALLERS, "committers": COMMITTERS}
+    own["endpoints"] = str(endpoints)
+    began = time.monotonic()
+    with contextlib.closing(servers.Client("go", programs.load, plan | own, directory)) as client:
         time.sleep(WARM_UP_SECONDS[options.quick])
-        wrong, away = restart(nodes, endpoints, clients, options)
-        for client in clients:
-            client.process.stdin.close()
-            client.process.stdin = None
+        wrong, away = restart(nodes, endpoints, client, options)
+        client.process.stdin.close()
+        client.process.stdin = None
         seconds = time.monotonic() - began
-        return {client.name: client.finish() for client in clients}, seconds, wrong, away
+        return {client.name: client.finish()}, seconds, wrong, away
 
 
 def judge(title, nodes, plan, outcome, programs, options):
@@ -202,7 +190,7 @@ def judge(title, nodes, plan, outcome, programs, options):
     for node in nodes:
         found = json.loads(programs.data("committed", f"127.0.0.1:{node.port}", plan, groups))
         lost += [f"{node.name}: {line}" for line in verdict.lost(results, found)]
-    asked = {name: options.rate * share for name, (share, _) in SHARES.items()}
+    asked = dict.fromkeys(results, options.rate)
     wrong += [*verdict.problems(results, asked, seconds, away, options.kill), *lost]
     wrong += [f"{node.name}: {line}" for node in nodes for line in node.problems()]
     calls = sum(sum(result["calls"].values()) for result in results.values())

@@ -123,12 +123,11 @@ class Cluster:
 class Client:
     """A program that makes calls until its standard input ends."""
 
-    def __init__(self, name, command, environment, plan, directory):
+    def __init__(self, name, program, plan, directory):
         self.name, self.log = name, directory / f"{name}.log"
         with open(self.log, "wb") as errors:
             self.process = subprocess.Popen(
-                [*map(str, command), json.dumps(plan)],
-                env=os.environ | environment,
+                [program, json.dumps(plan)],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=errors,
