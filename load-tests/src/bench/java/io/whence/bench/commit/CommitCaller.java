@@ -21,55 +21,42 @@ import java.util.concurrent.TimeUnit;
 
 /** Commits increasing offsets for the same partitions. Thread safety: single-writer. */
 final class CommitCaller implements Caller {
-  /** Above every committed offset, so that a dry run is never rejected as a rewind. */
-  private static final long DRY_RUN_OFFSET = 1L << 40;
-
   private final GroupOffsetsServiceBlockingStub stub;
   private final String group;
   private final List<TopicPartition> partitions;
+  private final long endOffset;
+  private final boolean allowRewind;
   private CommitOffsetRequest request = CommitOffsetRequest.getDefaultInstance();
   private CommitOffsetResponse response = CommitOffsetResponse.getDefaultInstance();
-  private boolean dryRun;
   private long offset;
-  private long endOffset = Long.MAX_VALUE;
-  private boolean allowRewind;
   private boolean repeated;
 
-  CommitCaller(Channel channel, String group, List<TopicPartition> partitions) {
+  /** At {@code endOffset}, the caller repeats that offset, which costs the same write. */
+  CommitCaller(
+      Channel channel,
+      String group,
+      List<TopicPartition> partitions,
+      long endOffset,
+      boolean guarded) {
     stub = GroupOffsetsServiceGrpc.newBlockingStub(channel);
     this.group = group;
     this.partitions = List.copyOf(partitions);
-  }
-
-  /**
-   * Enables the server's offset range check. Once the caller reaches the log end offset, it keeps
-   * committing that offset, which costs the same write as a new one.
-   */
-  void stayWithin(long endOffset, boolean guarded) {
     this.endOffset = endOffset;
     allowRewind = !guarded;
-  }
-
-  /** Switches to dry runs. */
-  void useDryRun() {
-    dryRun = true;
-    offset = DRY_RUN_OFFSET;
   }
 
   @Override
   public void prepare() {
     repeated = offset == endOffset;
     offset += repeated ? 0 : 1;
-    CommitOffsetRequest.Builder next =
-        CommitOffsetRequest.newBuilder().setGroup(group).setDryRun(dryRun);
+    CommitOffsetRequest.Builder next = CommitOffsetRequest.newBuilder().setGroup(group);
     for (TopicPartition partition : partitions) {
       next.addEntries(
           CommitEntry.newBuilder()
               .setTopic(partition.topic())
               .setPartition(partition.partition())
               .setNextOffset(offset)
-              .setAllowRewind(allowRewind)
-              .setAllowOutOfRange(endOffset == Long.MAX_VALUE));
+              .setAllowRewind(allowRewind));
     }
     request = next.build();
   }

@@ -3,7 +3,6 @@ package io.whence.bench.commit;
 import io.whence.bench.Channels;
 import io.whence.bench.Machine;
 import java.io.IOException;
-import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
@@ -12,7 +11,7 @@ final class Conditions {
   private Conditions() {}
 
   /** Returns the machine, server and client details. Must be called before applying load. */
-  static Map<String, String> of(Plan plan) throws IOException {
+  static Map<String, String> of(int rounds, double seconds) throws IOException {
     Map<String, String> conditions = Machine.conditions();
     conditions.put(
         "servers",
@@ -22,13 +21,7 @@ final class Conditions {
         "client",
         "one JVM for all callers, Java %d; gRPC: a connection for every %d callers; Kafka: a consumer for each"
             .formatted(Runtime.version().feature(), Channels.CALLERS_PER_CHANNEL));
-    conditions.put(
-        "rounds",
-        String.format(
-            Locale.ROOT,
-            "median of %d interleaved rounds of %.1f s (a fifth of that in the first table)",
-            plan.rounds(),
-            plan.seconds()));
+    conditions.put("rounds", "median of %d interleaved rounds of %s s".formatted(rounds, seconds));
     return conditions;
   }
 }

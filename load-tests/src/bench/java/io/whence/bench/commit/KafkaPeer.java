@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  *
  * @param broker must already have the topic
  */
-record KafkaPeer(KafkaBroker broker) implements Peer {
+record KafkaPeer(KafkaBroker broker) {
   static final String TOPIC = "load";
 
   /** Creates the topic. */
@@ -38,13 +38,7 @@ record KafkaPeer(KafkaBroker broker) implements Peer {
     return new KafkaPeer(broker);
   }
 
-  @Override
-  public String name(Cell cell) {
-    return "Kafka: commitSync, one group per caller, no fsync";
-  }
-
-  @Override
-  public Session open(Cell cell) {
+  Session open(Cell cell) {
     List<TopicPartition> partitions =
         IntStream.range(0, cell.partitions()).mapToObj(i -> new TopicPartition(TOPIC, i)).toList();
     List<Committer> callers = new ArrayList<>();

@@ -34,7 +34,7 @@ final class TopicTraffic implements AutoCloseable {
             new StringSerializer(),
             new StringSerializer());
     send(PARTITIONS * RECORDS, "");
-    for (int partition = PARTITIONS; partition < Headlines.BULK.partitions(); partition++) {
+    for (int partition = PARTITIONS; partition < Workloads.BULK.partitions(); partition++) {
       for (int i = 0; i < MIN_RECORDS; i++) {
         sendTo(partition, "");
       }

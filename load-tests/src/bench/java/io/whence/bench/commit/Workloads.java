@@ -7,7 +7,11 @@ import io.whence.bench.Rounds;
 import io.whence.bench.Sample;
 import io.whence.bench.Session;
 import io.whence.bench.WhenceServer;
+import io.whence.bench.data.DataSet;
+import io.whence.bench.data.LogPlan;
+import io.whence.bench.data.Shape;
 import io.whence.model.TopicPartition;
+import io.whence.record.CompressionCodec;
 import io.whence.testkit.KafkaCoordinators;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -22,13 +26,14 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 
 /**
- * Measures the rows of the report's summary table: commits through the Kafka source, and the commit
- * throughput of the embedded source. Not thread-safe.
+ * Measures commits through the Kafka source, and the commit throughput of the embedded source. Not
+ * thread-safe.
  */
-final class Headlines {
+final class Workloads {
   static final Cell BULK = new Cell(1000, 16);
 
   private static final String BASELINE = "Kafka";
+  private static final int EMBEDDED_RECORDS = 5_000;
 
   private final KafkaPeer kafka;
   private final boolean quick;
@@ -37,11 +42,11 @@ final class Headlines {
   private final List<Comparison> rows = new ArrayList<>();
   private int groups;
 
-  Headlines(KafkaPeer kafka, Plan plan, boolean quick) {
+  Workloads(KafkaPeer kafka, int rounds, double seconds, boolean quick) {
     this.kafka = kafka;
     this.quick = quick;
-    rounds = plan.rounds();
-    roundNanos = (long) (plan.seconds() * 1e9 / 5);
+    this.rounds = rounds;
+    roundNanos = (long) (seconds * 1e9);
   }
 
   List<Comparison> rows() {
@@ -80,14 +85,16 @@ final class Headlines {
     }
   }
 
-  void measureEmbedded(CommitServer server) throws Exception {
-    compare(
-        BULK,
-        Map.of(
-            "embedded with fsync, 16 callers of 1,000 entries",
-            new WhencePeer(server, WhencePeer.Kind.BULK).open(BULK)),
-        // The warm-up is long because the callers leave little CPU time for JIT compilation.
-        60);
+  void measureEmbedded(Path directory) throws Exception {
+    LogPlan.Batches batches = new LogPlan.Batches(CompressionCodec.NONE, 1_000, 1_000, 0);
+    LogPlan plan =
+        new LogPlan(KafkaPeer.TOPIC, BULK.partitions(), EMBEDDED_RECORDS, Shape.EVERY_MS, batches);
+    DataSet.write(directory, List.of(plan));
+    try (WhenceServer server = WhenceServer.start(directory)) {
+      Session session = bulkSession(server.port(), BULK.callers(), EMBEDDED_RECORDS);
+      // The warm-up is long because the callers leave little CPU time for JIT compilation.
+      compare(BULK, Map.of("embedded with fsync, 16 callers of 1,000 entries", session), 60);
+    }
   }
 
   /**
@@ -105,20 +112,25 @@ final class Headlines {
     }
   }
 
+  /** Each caller commits all partitions for its own group. */
+  private static Session bulkSession(int port, int callers, long endOffset) {
+    Channels channels = Channels.open(port, callers);
+    List<TopicPartition> partitions =
+        IntStream.range(0, BULK.partitions())
+            .mapToObj(i -> new TopicPartition(KafkaPeer.TOPIC, i))
+            .toList();
+    List<Rotation> rotations = new ArrayList<>();
+    for (int i = 0; i < callers; i++) {
+      CommitCaller caller =
+          new CommitCaller(channels.of(i), "bulk-" + i, partitions, endOffset, true);
+      rotations.add(new Rotation(new ArrayDeque<>(List.of(caller))));
+    }
+    return new SourceSession(channels, rotations);
+  }
+
   private Map<String, Session> batched(int port) throws Exception {
-    Channels channels = Channels.open(port, 1);
-    CommitCaller caller =
-        new CommitCaller(
-            channels.of(0),
-            "batched",
-            IntStream.range(0, BULK.partitions())
-                .mapToObj(i -> new TopicPartition(KafkaPeer.TOPIC, i))
-                .toList());
-    caller.stayWithin(TopicTraffic.MIN_RECORDS, true);
     Map<String, Session> sessions = new LinkedHashMap<>();
-    sessions.put(
-        "guarded, 1,000 partitions",
-        new SourceSession(channels, List.of(new Rotation(new ArrayDeque<>(List.of(caller))))));
+    sessions.put("guarded, 1,000 partitions", bulkSession(port, 1, TopicTraffic.MIN_RECORDS));
     sessions.put(
         "guarded, 1,000 partitions: its broker requests alone",
         new BrokerRequests(kafka.broker(), "direct-batched", BULK.partitions(), true));
@@ -160,8 +172,9 @@ final class Headlines {
             new CommitCaller(
                 channels.of(i),
                 sharedGroup ? "shared" : "source-" + groups++,
-                List.of(new TopicPartition(KafkaPeer.TOPIC, i)));
-        caller.stayWithin(TopicTraffic.RECORDS, guarded);
+                List.of(new TopicPartition(KafkaPeer.TOPIC, i)),
+                TopicTraffic.RECORDS,
+                guarded);
         caller.prepare();
         caller.call();
         caller.check();
