@@ -4,7 +4,6 @@
 HOME_DIR=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 readonly HOME_DIR
 readonly CLASS_PATH_GOAL=org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath
-readonly JMH_MAIN=org.openjdk.jmh.Main
 TOOL=load-tests/$(basename "$0")
 readonly TOOL
 

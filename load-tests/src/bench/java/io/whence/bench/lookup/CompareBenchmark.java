@@ -25,21 +25,13 @@ import picocli.CommandLine.Spec;
  */
 @Command(name = "load-tests/compare")
 final class CompareBenchmark implements Callable<Integer> {
-  /** All measurements in report order. Measurements that share servers are adjacent. */
+  /** All measurements in report order. */
   private static final List<Measurement> ALL =
       List.of(
           new KafkaMeasurement(),
-          new KafkaDetailsMeasurement(),
           new JitterMeasurement(),
-          new KafkaScaleMeasurement(),
           new MemoryMeasurement(),
-          new JmhMeasurement(),
-          new LatencyMeasurement(),
-          new ThroughputMeasurement(),
-          new ColdMeasurement(),
-          new RestartMeasurement(),
-          new StartMeasurement(),
-          new GrowthMeasurement());
+          new StartMeasurement());
 
   /** A strong reference keeps the logger, and so its level, from being garbage collected. */
   private static final Logger ROOT_LOG = Logger.getLogger("");
@@ -47,8 +39,8 @@ final class CompareBenchmark implements Callable<Integer> {
   @Option(names = "--only", split = ",")
   private List<String> only = List.of();
 
-  @Option(names = "--partitions", split = ",", defaultValue = "1,100,1000")
-  private List<Integer> partitions = List.of();
+  @Option(names = "--partitions", defaultValue = "1000")
+  private int partitions;
 
   @Option(names = "--rounds", defaultValue = "3")
   private int rounds;
@@ -56,14 +48,8 @@ final class CompareBenchmark implements Callable<Integer> {
   @Option(names = "--seconds", defaultValue = "1")
   private double seconds;
 
-  @Option(names = "--topic-records", defaultValue = "10000")
-  private long topicRecords;
-
   @Option(names = "--jitter-records", defaultValue = "4000")
   private long jitterRecords;
-
-  @Option(names = "--max-records", defaultValue = "100000000")
-  private long maxRecords;
 
   @Option(names = "--quick")
   private boolean quick;
@@ -139,13 +125,7 @@ final class CompareBenchmark implements Callable<Integer> {
     try {
       return quick
           ? Settings.quick()
-          : new Settings(
-              partitions,
-              rounds,
-              seconds,
-              topicRecords,
-              jitterRecords,
-              Settings.Growth.FULL.upTo(maxRecords));
+          : new Settings(partitions, rounds, seconds, jitterRecords, Settings.MEMORY_RECORDS);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
     }
@@ -153,10 +133,9 @@ final class CompareBenchmark implements Callable<Integer> {
 
   private Report measure(List<Measurement> selectedMeasurements) throws Exception {
     List<Section> sections = new ArrayList<>();
-    try (Lab lab = new Lab(settings())) {
-      for (Measurement measurement : selectedMeasurements) {
-        sections.add(measurement.measure(lab));
-      }
+    Settings settings = settings();
+    for (Measurement measurement : selectedMeasurements) {
+      sections.add(measurement.measure(settings));
     }
     return new Report(sections);
   }

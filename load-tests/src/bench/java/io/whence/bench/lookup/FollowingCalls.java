@@ -25,7 +25,6 @@ import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolverServiceGrpc;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
-import io.whence.v1.TimestampQueryResult;
 import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQuery;
 import java.io.ByteArrayInputStream;
@@ -40,10 +39,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 
 /**
  * The calls that are measured against a {@link FollowingLab}. Each caller checks its first response
@@ -71,9 +67,9 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
     }
   }
 
-  Session atOrAfter(boolean columnar) {
+  Session atOrAfter() {
     return timestamps(
-        query -> query.request().toBuilder().setColumnar(columnar),
+        query -> query.request().toBuilder(),
         (query, response) -> query.check(offsets(response), "Whence"));
   }
 
@@ -155,18 +151,6 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
   Session latest() {
     return timestamps(
         query -> at(query, Position.newBuilder().setLatest(LatestPosition.getDefaultInstance())),
-        (query, response) -> checkEnds(offsets(response)));
-  }
-
-  /**
-   * A columnar lookup that searches no index. Its response is smaller, because it has no records.
-   */
-  Session withoutSearch() {
-    return timestamps(
-        query ->
-            at(query, Position.newBuilder().setLatest(LatestPosition.getDefaultInstance()))
-                .setColumnar(true)
-                .setLocalOnly(true),
         (query, response) -> checkEnds(offsets(response)));
   }
 
@@ -299,154 +283,37 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
                 "lag"));
   }
 
-  /** Returns a no-op RPC with the requests and responses of {@link #atOrAfter}. */
-  Session noOp(boolean columnar) {
-    List<byte[]> requests = requests(columnar).stream().map(MessageLite::toByteArray).toList();
-    var methods = noOpMethods(columnar);
-    return new Callers(
-        List.of(
-            new CheckingCaller<>(
-                lookups,
-                n -> call(0, methods.get(n), requests.get(n)),
-                (query, response) ->
-                    query.check(
-                        offsets(RESOLVE.parseResponse(new ByteArrayInputStream(response))),
-                        "no-op"))),
-        () -> {});
-  }
-
-  /** Returns concurrent callers of the generated client. */
-  Session generated(boolean columnar) {
-    return concurrent(requests(columnar), n -> RESOLVE);
-  }
-
-  /** Like {@link #generated} with columnar responses, but the server returns stored responses. */
-  Session generatedNoOp() {
-    var methods =
-        noOpMethods(true).stream()
-            .map(
-                raw ->
-                    raw.toBuilder(RESOLVE.getRequestMarshaller(), RESOLVE.getResponseMarshaller())
-                        .build())
-            .toList();
-    return concurrent(requests(true), methods::get);
-  }
-
-  /** Like {@link #generated} with columnar responses, with one idle partition in each request. */
-  Session generatedWithIdlePartition() {
-    return concurrent(
-        lookups.stream()
-            .map(query -> withIdle(query.request().toBuilder()).setColumnar(true).build())
-            .toList(),
-        n -> RESOLVE);
-  }
-
-  private Session concurrent(
-      List<ResolveTimestampRequest> requests,
-      IntFunction<MethodDescriptor<ResolveTimestampRequest, ResolveTimestampResponse>> methods) {
-    return new Callers(
-        IntStream.range(0, FollowingLab.CALLERS)
-            .mapToObj(
-                caller ->
-                    new CheckingCaller<>(
-                        lookups,
-                        n -> call(caller, methods.apply(n), requests.get(n)),
-                        (query, response) -> query.check(offsets(response), "Whence")))
-            .toList(),
-        () -> {});
-  }
-
-  private List<ResolveTimestampRequest> requests(boolean columnar) {
-    return lookups.stream()
-        .map(query -> query.request().toBuilder().setColumnar(columnar).build())
-        .toList();
-  }
-
-  private List<MethodDescriptor<byte[], byte[]>> noOpMethods(boolean columnar) {
-    List<ResolveTimestampRequest> requests = requests(columnar);
-    int first = columnar ? requests.size() : 0;
-    return IntStream.range(0, requests.size())
-        .mapToObj(
-            n ->
-                BytesClient.storeNoOp(
-                    lab.channels.of(0), first + n, call(0, RESOLVE, requests.get(n)).toByteArray()))
-        .toList();
-  }
-
-  private <Q, R> R call(int caller, MethodDescriptor<Q, R> method, Q request) {
+  private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     return ClientCalls.blockingUnaryCall(
-        lab.channels.of(caller),
+        lab.channels.of(0),
         method,
         CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
         request);
   }
 
-  /** Returns concurrent callers of Kafka's admin client. */
-  Session admins() {
-    List<Admin> admins = Stream.generate(lab.broker::admin).limit(FollowingLab.CALLERS).toList();
-    return new Callers(
-        admins.stream()
-            .map(admin -> new LookupCaller(new AdminClient(admin, lookups), lookups, "Kafka", 0))
-            .toList(),
-        () -> admins.forEach(Admin::close));
-  }
-
   Session kafkaByTime() {
-    KafkaSocket socket = new KafkaSocket(lab.brokerPort(), lookups);
-    return new Callers(List.of(new LookupCaller(socket, lookups, "Kafka", 0)), socket::close);
+    return kafka(lookups, (query, socket) -> query.check(socket.offsets(), "Kafka"));
   }
 
   Session kafkaLatest() {
-    KafkaSocket socket =
-        new KafkaSocket(
-            lab.brokerPort(),
-            List.of(new LookupRequest(lab.plan, 0, lookups.get(0).partitions(), -1)));
+    return kafka(
+        List.of(new LookupRequest(lab.plan, 0, lookups.get(0).partitions(), -1)),
+        (query, socket) -> checkEnds(socket.offsets()));
+  }
+
+  private Session kafka(
+      List<LookupRequest> requests, BiConsumer<LookupRequest, KafkaSocket> check) {
+    KafkaSocket socket = new KafkaSocket(lab.brokerPort(), requests);
     IntFunction<KafkaSocket> call =
         n -> {
           try {
-            socket.send(0);
+            socket.send(n);
             return socket;
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
         };
-    return new Callers(
-        List.of(
-            new CheckingCaller<>(lookups, call, (query, client) -> checkEnds(client.offsets()))),
-        socket::close);
-  }
-
-  /** Returns a caller that lists the log ends on the broker before each call of a session. */
-  Session afterKafkaLatest(Session session) {
-    Session logEnds = kafkaLatest();
-    Caller first = logEnds.callers().get(0);
-    Caller second = session.callers().get(0);
-    Caller both =
-        new Caller() {
-          @Override
-          public void prepare() throws Exception {
-            first.prepare();
-            second.prepare();
-          }
-
-          @Override
-          public void call() throws Exception {
-            first.call();
-            second.call();
-          }
-
-          @Override
-          public void check() {
-            first.check();
-            second.check();
-          }
-        };
-    return new Callers(
-        List.of(both),
-        () -> {
-          logEnds.close();
-          session.close();
-        });
+    return new Callers(List.of(new CheckingCaller<>(requests, false, call, check)), socket::close);
   }
 
   private void checkEnds(long[] ends) {
@@ -482,7 +349,7 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
             new CheckingCaller<>(
                 lookups,
                 sampled,
-                n -> call(0, raw, requests.get(n)),
+                n -> call(raw, requests.get(n)),
                 (query, response) ->
                     check.accept(query, method.parseResponse(new ByteArrayInputStream(response))))),
         () -> {});
@@ -499,12 +366,9 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
   }
 
   private static long[] offsets(ResolveTimestampResponse response) {
-    TimestampQueryResult result = response.getResults(0);
-    return result.hasColumns()
-        ? result.getColumns().getOffsetList().stream().mapToLong(Long::longValue).toArray()
-        : result.getAnswersList().stream()
-            .mapToLong(row -> row.hasOffset() ? row.getOffset() : -1)
-            .toArray();
+    return response.getResults(0).getAnswersList().stream()
+        .mapToLong(row -> row.hasOffset() ? row.getOffset() : -1)
+        .toArray();
   }
 
   private static void require(boolean correct, String description) {
@@ -520,11 +384,6 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
     private final BiConsumer<LookupRequest, R> check;
     private int calls = -1;
     private R response;
-
-    CheckingCaller(
-        List<LookupRequest> lookups, IntFunction<R> send, BiConsumer<LookupRequest, R> check) {
-      this(lookups, false, send, check);
-    }
 
     CheckingCaller(
         List<LookupRequest> lookups,

@@ -38,7 +38,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class FollowingLab implements AutoCloseable {
   static final int RECORDS = 2_000;
   static final String IDLE_TOPIC = "idle";
-  static final int CALLERS = 16;
   private static final int LEADER_TIMEOUT_MS = 300_000;
   private static final LogPlan.Batches BATCHES =
       new LogPlan.Batches(CompressionCodec.NONE, 100, 1_000, 100);
@@ -93,7 +92,7 @@ final class FollowingLab implements AutoCloseable {
             "whence.embedded.enabled=false",
             "whence.kafka.prod.bootstrap=" + broker.bootstrapServers(),
             "whence.kafka.prod.start=earliest");
-    channels = Channels.open(server.port(), CALLERS);
+    channels = Channels.open(server.port(), 1);
   }
 
   /** Returns the directory of the server's replicas. */

@@ -34,7 +34,7 @@ record JitterMeasurement() implements Measurement {
   private static final String JITTERED = "jittered";
   private static final List<Row> ROWS =
       List.of(
-          new Row("`ResolveTimestamp`", calls -> calls.atOrAfter(false), 1.1),
+          new Row("`ResolveTimestamp`", FollowingCalls::atOrAfter, 1.1),
           new Row("`ResolveWindow`", FollowingCalls::window, 1.5),
           new Row("`ResolveOffset`", FollowingCalls::offsets, 1.5),
           new Row("`GetGroupLag`", FollowingCalls::lag, 1.5),
@@ -48,11 +48,9 @@ record JitterMeasurement() implements Measurement {
   }
 
   @Override
-  public Section measure(Lab lab) throws Exception {
-    lab.closeServers();
-    Map<String, String> conditions = lab.conditions();
-    Settings settings = lab.settings();
-    int partitions = Math.min(MAX_PARTITIONS, settings.maxPartitions());
+  public Section measure(Settings settings) throws Exception {
+    Map<String, String> conditions = settings.conditions();
+    int partitions = Math.min(MAX_PARTITIONS, settings.partitions());
     LogPlan.Batches batches = new LogPlan.Batches(CompressionCodec.NONE, 100, 1_000, 10);
     List<LogPlan> plans =
         List.of(
@@ -85,7 +83,7 @@ record JitterMeasurement() implements Measurement {
         sessions.put(row.title + plan.topic(), row.session.apply(calls));
       }
     }
-    Map<String, Sample> samples = KafkaDetailsMeasurement.run(sessions, settings, WARM_UP_PASSES);
+    Map<String, Sample> samples = settings.measure(sessions, WARM_UP_PASSES);
     List<List<Object>> rows = new ArrayList<>();
     for (Row row : ROWS) {
       double ordered = samples.get(row.title + ORDERED).p50Ms();
@@ -114,7 +112,7 @@ record JitterMeasurement() implements Measurement {
    */
   private static ProcessStats afterEviction(FollowingLab lab, Session session) throws Exception {
     Caller caller = session.callers().get(0);
-    PageCache.FILES.dropAll(List.of(lab.replicas()));
+    PageCache.evict(List.of(lab.replicas()));
     ProcessStats before = ProcessStats.of(lab.server.pid());
     for (int i = 0; i < COUNTED_CALLS; i++) {
       caller.prepare();

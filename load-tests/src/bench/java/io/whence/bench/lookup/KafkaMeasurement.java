@@ -71,15 +71,13 @@ final class KafkaMeasurement implements Measurement {
   }
 
   @Override
-  public Section measure(Lab lab) throws Exception {
-    lab.closeServers();
-    Map<String, String> conditions = lab.conditions();
-    Settings settings = lab.settings();
+  public Section measure(Settings settings) throws Exception {
+    Map<String, String> conditions = settings.conditions();
     rows.addAll(CONFIRMED_ROWS);
     rows.addAll(STALE_ROWS);
-    try (FollowingLab following = new FollowingLab(settings.maxPartitions(), FollowingLab.RECORDS);
+    try (FollowingLab following = new FollowingLab(settings.partitions(), FollowingLab.RECORDS);
         AutoCloseable unused = following.traffic()) {
-      FollowingCalls calls = new FollowingCalls(following, settings.maxPartitions());
+      FollowingCalls calls = new FollowingCalls(following, settings.partitions());
       sessions.put(KAFKA, calls.kafkaByTime());
       rows.forEach(row -> sessions.put(row.title, row.session.apply(calls)));
       Machine.progress("kafka: warm");
@@ -87,7 +85,7 @@ final class KafkaMeasurement implements Measurement {
       Machine.progress("kafka: cold");
       long readBefore = ProcessStats.of(following.server.pid()).storageBytes();
       List<Path> files = List.of(following.broker.logDir(), following.replicas());
-      Map<String, Sample> cold = singleCalls(settings, () -> PageCache.FILES.dropAll(files));
+      Map<String, Sample> cold = singleCalls(settings, () -> PageCache.evict(files));
       long readBytes = ProcessStats.of(following.server.pid()).storageBytes() - readBefore;
       Map<String, Sample> paused = singleCalls(settings, () -> TimeUnit.MILLISECONDS.sleep(100));
       List<Table> tables = new ArrayList<>();
@@ -123,7 +121,7 @@ final class KafkaMeasurement implements Measurement {
     return samples;
   }
 
-  private static long time(Session session) throws Exception {
+  static long time(Session session) throws Exception {
     Caller caller = session.callers().get(0);
     caller.prepare();
     long startNanos = System.nanoTime();
@@ -152,9 +150,10 @@ final class KafkaMeasurement implements Measurement {
   private static Table withLatest(Table table, FollowingCalls calls, Settings settings)
       throws Exception {
     String title = "`latest`, against ListOffsets for the latest offset";
-    Map<String, Sample> samples =
-        KafkaDetailsMeasurement.run(
-            new TreeMap<>(Map.of(KAFKA, calls.kafkaLatest(), title, calls.latest())), settings, 3);
+    Map<String, Sample> samples;
+    try (Session kafka = calls.kafkaLatest()) {
+      samples = settings.measure(new TreeMap<>(Map.of(KAFKA, kafka, title, calls.latest())), 3);
+    }
     Sample whence = samples.get(title);
     List<List<Object>> cells = new ArrayList<>(table.rows());
     cells.add(

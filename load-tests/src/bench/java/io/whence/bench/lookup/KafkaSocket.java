@@ -24,7 +24,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
  * Sends serialized ListOffsets requests over one socket, which gives a broker's lookup latency
  * without client overhead. Thread safety: single-writer.
  */
-final class KafkaSocket implements LookupClient, AutoCloseable {
+final class KafkaSocket implements AutoCloseable {
   private static final ApiKeys API = ApiKeys.LIST_OFFSETS;
   private static final short VERSION = 8;
   private static final int TIME_LIMIT_MS = 60_000;
@@ -69,15 +69,15 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
     return framed.putInt(bytes.remaining()).put(bytes).array();
   }
 
-  @Override
-  public void send(int index) throws IOException {
+  /** Sends the request with this index and waits for the response. */
+  void send(int index) throws IOException {
     current = lookups.get(index);
     socket.getOutputStream().write(requests.get(index));
     response = in.readNBytes(in.readInt());
   }
 
-  @Override
-  public long[] offsets() {
+  /** Returns the offsets of the last response, in partition order. */
+  long[] offsets() {
     ByteBuffer bytes = ByteBuffer.wrap(response);
     ResponseHeader.parse(bytes, API.responseHeaderVersion(VERSION));
     ListOffsetsResponseData data =

@@ -7,5 +7,5 @@ interface Measurement {
   /** Returns the name that selects it with {@code --only}. */
   String name();
 
-  Section measure(Lab lab) throws Exception;
+  Section measure(Settings settings) throws Exception;
 }

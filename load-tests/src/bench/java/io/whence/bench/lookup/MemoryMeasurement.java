@@ -45,13 +45,13 @@ record MemoryMeasurement() implements Measurement {
   }
 
   @Override
-  public Section measure(Lab lab) {
+  public Section measure(Settings settings) {
     List<List<Object>> rows = new ArrayList<>();
     List<Goal> goals = new ArrayList<>();
-    int records = lab.settings().growth().memoryRecords();
+    int records = settings.memoryRecords();
     for (Shape shape : Shape.values()) {
       Machine.progress(name() + ": " + shape.title());
-      SegmentTimeline active = timeline(shape, records);
+      SegmentTimeline active = timeline(shape::timestampMs, records);
       SegmentTimeline sealed = active.packedIntoOnePart();
       check(shape, records, sealed);
       check(shape, records, sealed.forLookups());
@@ -106,11 +106,6 @@ record MemoryMeasurement() implements Measurement {
         (double) active.sizeInBytes() / records,
         (double) sealed.lookupSizeInBytes() / records,
         bytes / KAFKA_ENTRY_BYTES);
-  }
-
-  /** Returns the timeline of an active segment. */
-  static SegmentTimeline timeline(Shape shape, int records) {
-    return timeline(shape::timestampMs, records);
   }
 
   private static SegmentTimeline timeline(LongUnaryOperator timestampMs, int records) {

@@ -1,37 +1,19 @@
 package io.whence.bench.lookup;
 
-import io.whence.bench.Machine;
-import io.whence.bench.WhenceServer;
-import io.whence.bench.data.LogPlan;
-import io.whence.bench.data.Shape;
-import io.whence.bench.report.Goal;
+import io.whence.bench.Sample;
+import io.whence.bench.Session;
 import io.whence.bench.report.Section;
 import io.whence.bench.report.Table;
-import io.whence.record.CompressionCodec;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Compares the startup time for very many segments with the time to read their index files. Thread
- * safety: immutable.
- */
+/** Restarts a server with a Kafka source, and compares its first lookups with warm ones. */
 record StartMeasurement() implements Measurement {
-  private static final LogPlan.Batches SMALL =
-      new LogPlan.Batches(CompressionCodec.LZ4, 100, 10, 0);
+  private static final int FIRST_CALLS = 100;
+  private static final int WARM_UP_PASSES = 36;
   private static final List<String> COLUMNS =
-      List.of(
-          "page cache",
-          "index files",
-          "MB",
-          "cat ms",
-          "open ms",
-          "open ÷ cat",
-          "process start to ready ms");
-  private static final int PARTITIONS = 10;
-  private static final double MAX_RATIO_TO_CAT = 3;
+      List.of("ready ms", "opening sources ms", "fresh p50 ms", "warm p50 ms", "ratio");
 
   @Override
   public String name() {
@@ -39,81 +21,29 @@ record StartMeasurement() implements Measurement {
   }
 
   @Override
-  public Section measure(Lab lab) throws Exception {
-    Map<String, String> conditions = lab.conditions();
-    lab.closeServers();
-    LogPlan plan = plan(lab.settings().growth().segments());
-    long segments = plan.segments() * PARTITIONS;
-    Machine.progress(name() + ": writing " + segments + " segments");
-    Path data = lab.write("start", plan);
+  public Section measure(Settings settings) throws Exception {
+    Map<String, String> conditions = settings.conditions();
     List<List<Object>> rows = new ArrayList<>();
-    List<Goal> goals = new ArrayList<>();
-    for (boolean dropped : List.of(false, true)) {
-      addRow(lab, data, dropped, rows, goals);
-    }
-    lab.remove(data);
-    String title = "Start with %,d segments in %d partitions".formatted(segments, PARTITIONS);
-    return new Section(
-        name(),
-        conditions,
-        List.of(new Table(title, COLUMNS, rows)),
-        goals,
-        List.of(
-            "open: time from opening the sources to readiness, taken from the server"
-                + " log; excludes JVM startup",
-            "page cache " + lab.pageCache().title()));
-  }
-
-  private static LogPlan plan(List<Integer> sizes) {
-    int segments = Math.max(1, sizes.get(sizes.size() - 1) / PARTITIONS);
-    long records = (long) segments * SMALL.records() * SMALL.perSegment();
-    return new LogPlan("segments", PARTITIONS, records, Shape.ABOUT_EVERY_MS, SMALL);
-  }
-
-  private void addRow(
-      Lab lab, Path data, boolean dropped, List<List<Object>> rows, List<Goal> goals)
-      throws Exception {
-    int rounds = lab.settings().rounds();
-    double[] cat = new double[rounds];
-    double[] open = new double[rounds];
-    double[] start = new double[rounds];
-    IndexFiles files = IndexFiles.of(data);
-    for (int i = 0; i < rounds; i++) {
-      Machine.progress(name() + (dropped ? ", page cache dropped" : ", page cache warm"));
-      if (dropped) {
-        lab.dropPageCache();
+    try (FollowingLab lab = new FollowingLab(settings.partitions(), FollowingLab.RECORDS)) {
+      FollowingCalls calls = new FollowingCalls(lab, settings.partitions());
+      double warmMs =
+          settings.measure(Map.of("warm", calls.atOrAfter()), WARM_UP_PASSES).get("warm").p50Ms();
+      for (int i = 0; i < settings.rounds(); i++) {
+        lab.restart();
+        double freshMs = firstCalls(calls.atOrAfter()).p50Ms();
+        rows.add(
+            List.of(lab.server.startMs(), lab.server.openMs(), freshMs, warmMs, freshMs / warmMs));
       }
-      cat[i] = files.catMs();
-      if (dropped) {
-        lab.dropPageCache();
-      }
-      WhenceServer server = WhenceServer.start(data);
-      open[i] = server.openMs();
-      start[i] = server.startMs();
-      server.stop();
     }
-    double ratio = median(open) / median(cat);
-    rows.add(
-        List.of(
-            dropped ? "dropped" : "warm",
-            files.count(),
-            files.bytes() / 1e6,
-            median(cat),
-            median(open),
-            ratio,
-            median(start)));
-    goals.add(
-        Goal.atMost(
-            MAX_RATIO_TO_CAT,
-            "start with %,d segments, page cache %s"
-                .formatted(files.count(), dropped ? "dropped" : "warm"),
-            "cat of its index files",
-            ratio));
+    Table table = new Table("The first " + FIRST_CALLS + " lookups after a restart", COLUMNS, rows);
+    return new Section(name(), conditions, List.of(table), List.of(), List.of());
   }
 
-  private static double median(double[] figures) {
-    double[] sorted = figures.clone();
-    Arrays.sort(sorted);
-    return sorted[sorted.length / 2];
+  private static Sample firstCalls(Session session) throws Exception {
+    long[] nanos = new long[FIRST_CALLS];
+    for (int i = 0; i < nanos.length; i++) {
+      nanos[i] = KafkaMeasurement.time(session);
+    }
+    return Sample.of(nanos, 1);
   }
 }
