@@ -11,6 +11,7 @@ import sys
 import tempfile
 import time
 
+import soak
 import wire
 from server import Server
 
@@ -23,13 +24,18 @@ RECORDS = 60
 PER_APPEND = 20
 QUICK = {"seconds": 2, "rounds": 1}
 QUICK_SOAK_SECONDS = 6
-SOAK_PARTS = 3
+SOAK_LOADS = {"append": soak.appends(), "commit": soak.commits(TOPIC, RECORDS), "churn lookup": soak.lookups(BEGIN_MS)}
 # So short a run says little of times: only what is out of all proportion fails it.
 QUICK_SLACK = 20
 RESOLVE = "whence.v1.ResolverService.ResolveTimestamp"
 STREAM = "whence.v1.ResolverService.StreamResolveTimestamp"
 NOOP = "whence.bench.NoOpService."
-FINE = {"outcome": ("found",), "result": ("committed", "unchanged")}
+FINE = (
+    ("whence_answers_total", "outcome", ("found",)),
+    ("whence_commits_total", "result", ("committed", "unchanged")),
+    ("whence_appends_total", "result", ("appended",)),
+)
+CREATE_TOPIC = "whence.v1.LogService/CreateTopic"
 COMMIT = "whence.v1.GroupOffsetsService.CommitOffset"
 
 
@@ -69,6 +75,10 @@ class Ghz:
         process = subprocess.Popen([self.program, "--config", file], stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         process.method = call.rsplit(".", 1)[1]
         return process
+
+    def start_load(self, port, load, **length):
+        data = wire.delimited(map(wire.message, load.requests))
+        return self.start(port, load.method, data, dict(length, rate=load.rate, concurrency=8, connections=1))
 
     def result(self, process):
         out, err = process.communicate()
@@ -134,13 +144,13 @@ class Scenario:
     def compare(self, ghz, server):
         """What ghz had for an answer the server must have counted, and nothing in it may have failed."""
         singles = {"ResolveTimestamp": 2, "CommitOffset": 1 if "commit" in self.shape else 0}
-        for method in ("ResolveTimestamp", "StreamResolveTimestamp", "CommitOffset"):
+        for method in ("ResolveTimestamp", "StreamResolveTimestamp", "CommitOffset", "Append"):
             had = ghz.answered[method] + singles.get(method, 0)
             counted = server.metric("whence_calls_seconds_count", rpc=method, status="OK")
             self.expect(had == counted, f"{method}: ghz received {had} responses, the server counted {counted:.0f}")
-        for metric, label in (("whence_answers_total", "outcome"), ("whence_commits_total", "result")):
-            failed = server.metric(metric) - sum(server.metric(metric, **{label: fine}) for fine in FINE[label])
-            self.expect(failed == 0, f"{failed:.0f} of {metric} are none of {', '.join(FINE[label])}")
+        for metric, label, values in FINE:
+            failed = server.metric(metric) - sum(server.metric(metric, **{label: fine}) for fine in values)
+            self.expect(failed == 0, f"{failed:.0f} of {metric} are none of {', '.join(values)}")
 
     def store(self, server):
         """Gives the method that does nothing the very answer to this request."""
@@ -162,14 +172,15 @@ class Scenario:
         if self.name == "stream":
             count = self.shape["messages"]
             requests = [wire.stream_request(tag, self.request) for tag in range(1, count + 1)]
-            delimited = b"".join(wire.varint(len(one)) + one for one in requests)
-            self.whence.append(ghz.run(server.port, STREAM, delimited, self.shape))
+            self.whence.append(ghz.run(server.port, STREAM, wire.delimited(requests), self.shape))
         elif self.name == "mixed":
             self.whence.append(self.both(ghz, server, RESOLVE, COMMIT, "commits"))
             self.noop.append(self.both(ghz, server, NOOP + "Answer0", NOOP + "Answer1"))
             return
         elif self.name == "soak":
             self.soak(ghz, server)
+            self.noop.append(self.soak_window(ghz, server, NOOP + "Answer0", min(60, self.shape["seconds"]))["lookup"])
+            return
         elif self.name == "overload":
             self.overload(ghz, server)
         else:
@@ -219,27 +230,35 @@ class Scenario:
         self.expect(refused * self.slack >= least, f"{refused:.2f} were refused, less than {least}: no overload")
 
     def soak(self, ghz, server):
-        """Three parts; what is there after the first counts as warm."""
-        part, passes = dict(self.shape, seconds=self.shape["seconds"] / SOAK_PARTS), self.shape["passes"]
-        parts = [ghz.run(server.port, RESOLVE, self.request, part)]
-        warm = server.figures()
-        parts += [ghz.run(server.port, RESOLVE, self.request, part) for _ in range(SOAK_PARTS - 1)]
-        end = server.figures()
-        self.whence += parts
+        """Samples the server after each window of load, and fails if a figure trends upwards."""
+        wire.call(server.port, CREATE_TOPIC, wire.create_topic(soak.TOPIC, soak.PARTITIONS, soak.TOPIC_CONFIG))
+        # Lookups must find a record from the first call.
+        ghz.result(ghz.start_load(server.port, soak.appends(), calls=soak.PARTITIONS))
+        count = soak.window_count(self.shape["seconds"])
+        windows, figures = [], []
+        for _ in range(count):
+            windows.append(self.soak_window(ghz, server, RESOLVE, self.shape["seconds"] / count))
+            figures.append(server.figures())
+        self.whence += [window["lookup"] for window in windows]
         self.more["minutes"] = round(self.shape["seconds"] / 60, 1)
-        self.more["p99 ms of each third"] = " → ".join(f"{one.p99:.2f}" for one in parts)
-        grown = self.slack * passes["p99_growth"]
-        self.expect(parts[-1].p99 <= grown * parts[0].p99, f"p99 grew: {self.more['p99 ms of each third']}")
-        asked = self.shape["rate"] * self.shape["seconds"]
-        made = sum(one.calls for one in parts)
-        self.expect(made >= passes["calls_at_least"] * asked, f"{made} calls of {asked:.0f}")
-        for what in ("heap", "resident"):
-            self.more[f"{what} MiB"] = f"{warm[what] >> 20} → {end[what] >> 20}"
-            most = max(warm[what] * passes["memory_growth"], warm[what] + passes["memory_growth_mib"] * (1 << 20))
-            self.expect(end[what] <= most, f"{what} grew")
-        for what in ("files", "threads"):
-            self.more[what] = f"{warm[what]} → {end[what]}"
-            self.expect(end[what] <= warm[what] + passes[f"{what}_growth"], f"{what} grew")
+        passes = self.shape["passes"]
+        trends = {name: soak.trend([one[name] for one in figures], limit) for name, limit in passes["growth"].items()}
+        for name in windows[0]:
+            results = [window[name] for window in windows]
+            trends[f"{name} p99 ms"] = soak.trend([one.p99 for one in results], passes["p99_growth"])
+            for one in results:
+                self.expect(not one.failed(), f"{name}: calls failed: {one.failed()}")
+            asked = (SOAK_LOADS[name].rate if name in SOAK_LOADS else self.shape["rate"]) * self.shape["seconds"]
+            made = sum(one.calls for one in results)
+            self.expect(made >= passes["calls_at_least"] * asked, f"{name}: {made} calls of {asked:.0f}")
+        for name, trend in trends.items():
+            self.more[name] = str(trend)
+            self.expect(trend.is_flat(self.slack), f"{name} grew")
+
+    def soak_window(self, ghz, server, lookup, seconds):
+        running = {name: ghz.start_load(server.port, load, seconds=seconds) for name, load in SOAK_LOADS.items()}
+        running["lookup"] = ghz.start(server.port, lookup, self.request, dict(self.shape, seconds=seconds))
+        return {name: ghz.result(process) for name, process in running.items()}
 
     def cold(self, ghz, jar, data):
         ready = []
@@ -305,7 +324,7 @@ HEADING = (
 
 
 def fill(server):
-    wire.call(server.port, "whence.v1.LogService/CreateTopic", wire.create_topic(TOPIC, PARTITIONS))
+    wire.call(server.port, CREATE_TOPIC, wire.create_topic(TOPIC, PARTITIONS, {"retention.ms": "-1"}))
     for first in range(0, RECORDS, PER_APPEND):
         times = [BEGIN_MS + number * STEP_MS for number in range(first, first + PER_APPEND)]
         answer = wire.call(server.port, "whence.v1.LogService/Append", wire.append(TOPIC, PARTITIONS, times))

@@ -64,12 +64,12 @@ class Server:
         return int(re.search(r"used (\d+)K", said).group(1)) * 1024
 
     def figures(self):
-        """Returns what the process has: bytes on the heap, resident bytes, open files, threads."""
+        """Returns the resources that the process holds."""
         heap = self.heap()
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
         return {
-            "heap": heap,
-            "resident": int(re.search(r"VmRSS:\s+(\d+)", status).group(1)) * 1024,
+            "heap MiB": heap / (1 << 20),
+            "resident MiB": int(re.search(r"VmRSS:\s+(\d+)", status).group(1)) / 1024,
             "files": len(os.listdir(f"/proc/{self.process.pid}/fd")),
             "threads": int(re.search(r"Threads:\s+(\d+)", status).group(1)),
         }

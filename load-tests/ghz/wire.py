@@ -27,6 +27,10 @@ def message(fields):
     return out
 
 
+def delimited(messages):
+    return b"".join(varint(len(one)) + one for one in messages)
+
+
 def fields(data):
     """Reads a message: (number, value) in order, an int for a varint, bytes for all that has a length."""
     at = 0
@@ -85,8 +89,9 @@ def stream_request(tag, request):
     return message([(1, tag), (2, request)])
 
 
-def create_topic(topic, partitions):
-    return message([(1, "embedded"), (2, topic), (3, partitions)])
+def create_topic(topic, partitions, config):
+    settings = [(4, [(1, key), (2, value)]) for key, value in config.items()]
+    return message([(1, "embedded"), (2, topic), (3, partitions)] + settings)
 
 
 def append(topic, partitions, times):
