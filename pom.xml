@@ -808,11 +808,12 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
-    <!-- Builds the benchmarks in load-tests/src and a server with a no-op RPC into target/bench. -->
+    <!-- Compiles and tests load-tests/src against the existing build. load-tests/lib.sh calls these executions. -->
     <profile>
       <id>bench</id>
       <properties>
-        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <!-- With -Plint, benchmarks follow the rules for tests. -->
+        <errorprone.rules>-XepDisableAllWarnings -Xep:NullAway:OFF</errorprone.rules>
       </properties>
       <dependencies>
         <dependency>
@@ -829,7 +830,59 @@
         </dependency>
       </dependencies>
       <build>
-        <directory>${project.basedir}/target/bench</directory>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bench</id>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.basedir}/load-tests/src/bench/java</root>
+                    <root>${project.basedir}/load-tests/src/jmh/java</root>
+                    <root>${project.basedir}/load-tests/src/noop/java</root>
+                  </compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/bench/classes</outputDirectory>
+                  <generatedTestSourcesDirectory>${project.build.directory}/bench/generated-sources</generatedTestSourcesDirectory>
+                  <annotationProcessorPaths combine.children="append">
+                    <path>
+                      <groupId>org.openjdk.jmh</groupId>
+                      <artifactId>jmh-generator-annprocess</artifactId>
+                      <version>${jmh.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bench</id>
+                <configuration>
+                  <forkCount>1</forkCount>
+                  <failIfNoTests>true</failIfNoTests>
+                  <testClassesDirectory>${project.build.directory}/bench/classes</testClassesDirectory>
+                  <additionalClasspathElements>
+                    <element>${project.build.testOutputDirectory}</element>
+                  </additionalClasspathElements>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Builds a server with a no-op RPC into target/noop, for ghz and k6. -->
+    <profile>
+      <id>noop</id>
+      <properties>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/noop</directory>
         <plugins>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
@@ -845,50 +898,6 @@
                   <sources>
                     <source>load-tests/src/noop/java</source>
                   </sources>
-                </configuration>
-              </execution>
-              <execution>
-                <id>benchmarks</id>
-                <goals>
-                  <goal>add-test-source</goal>
-                </goals>
-                <configuration>
-                  <sources>
-                    <source>load-tests/src/bench/java</source>
-                    <source>load-tests/src/jmh/java</source>
-                  </sources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <!-- With -Plint, Error Prone checks only the benchmarks, because "mvn verify -Plint" checks the server. -->
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.self="override"/>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <!-- javac finds the test fixtures that these use on the source path. -->
-                  <testIncludes>
-                    <testInclude>io/whence/bench/**/*.java</testInclude>
-                    <testInclude>io/whence/fuzz/Fuzzer.java</testInclude>
-                    <testInclude>io/whence/jmh/*.java</testInclude>
-                    <testInclude>**/*Benchmark.java</testInclude>
-                  </testIncludes>
-                  <implicit>class</implicit>
-                  <annotationProcessorPaths combine.children="append">
-                    <path>
-                      <groupId>org.openjdk.jmh</groupId>
-                      <artifactId>jmh-generator-annprocess</artifactId>
-                      <version>${jmh.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
                 </configuration>
               </execution>
             </executions>

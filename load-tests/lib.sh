@@ -15,31 +15,51 @@ die() { # CODE MESSAGE
 readonly BUILD=$HOME_DIR/target/bench
 readonly WORK=$BUILD/load-tests
 readonly CLASS_PATH_FILE=$WORK/classpath
-readonly RUN_JAR=$BUILD/quarkus-app/quarkus-run.jar
-# Carries the start time of the last build, so that an edit during that build counts as newer.
+readonly RUN_JAR=$HOME_DIR/target/quarkus-app/quarkus-run.jar
+# Dates the test classes, which Maven recompiles together.
+readonly TEST_CLASS=$HOME_DIR/target/test-classes/io/whence/testkit/KafkaBroker.class
+readonly SERVER_SOURCES=("$HOME_DIR"/{pom.xml,proto,src/main/{java,resources}})
+# Carries the start time of the last compilation, so that an edit during it counts as newer.
 readonly STAMP=$WORK/built
 
-# Builds the bench profile. Maven prints to standard error, away from the results.
-package() { # MAVEN_OPTION...
+# Maven prints to standard error, away from the results.
+maven() { # MAVEN_ARGUMENT...
   type -P mvn >/dev/null || die 6 "mvn is not on the PATH; install Maven 3.8 or newer"
+  (cd "$HOME_DIR" && mvn -B -ntp "$@" </dev/null >&2) || die 6 "the build failed: mvn $*"
+}
+
+is_stale() { # OUTPUT FIND_ARGUMENT...
+  [[ ! -f $1 || -n $(find "${@:2}" -newer "$1" -print -quit) ]]
+}
+
+# Builds the server and the test kit if a source changed.
+build_server() {
+  [[ -z ${WHENCE_SKIP_BUILD:-} || ! -f $RUN_JAR || ! -f $TEST_CLASS ]] || return 0
+  if is_stale "$RUN_JAR" "${SERVER_SOURCES[@]}" || is_stale "$TEST_CLASS" "$HOME_DIR/src/test/java" -name '*.java'; then
+    echo "-- building the server, which takes a few minutes" >&2
+    maven -q -DskipTests package
+  fi
+}
+
+compile_benchmarks() { # MAVEN_ARGUMENT...
+  # Maven would not notice that an earlier command changed the server's classes.
+  rm -rf "$STAMP" "$BUILD"/{classes,generated-sources}
   mkdir -p "$WORK"
   touch "$WORK/begun"
-  (cd "$HOME_DIR" && mvn -B -ntp -Pbench "$@" package "$CLASS_PATH_GOAL" \
-    "-Dmdep.outputFile=$CLASS_PATH_FILE" </dev/null >&2) || die 6 "the build failed: mvn -Pbench package"
+  maven -Pbench compiler:testCompile@bench "$CLASS_PATH_GOAL" "-Dmdep.outputFile=$CLASS_PATH_FILE" "$@"
   mv "$WORK/begun" "$STAMP"
 }
 
-# Builds only if a source changed.
 build() {
-  local sources=("$HOME_DIR"/{pom.xml,proto,src/main,src/test/java,load-tests/src})
-  if [[ ! -f $STAMP || ! -f $RUN_JAR || -n $(find "${sources[@]}" -newer "$STAMP" -print -quit) ]]; then
-    echo "-- building (the first build takes a few minutes)" >&2
-    package -q -DskipTests
+  build_server
+  if is_stale "$STAMP" "$HOME_DIR/load-tests/src" "$RUN_JAR" "$TEST_CLASS"; then
+    echo "-- compiling the benchmarks" >&2
+    compile_benchmarks -q
   fi
 }
 
 class_path() {
-  printf '%s' "$BUILD/test-classes:$BUILD/classes:$(<"$CLASS_PATH_FILE")"
+  printf '%s' "$BUILD/classes:$HOME_DIR/target/test-classes:$HOME_DIR/target/classes:$(<"$CLASS_PATH_FILE")"
 }
 
 find_java() {
