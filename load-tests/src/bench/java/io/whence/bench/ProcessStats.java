@@ -12,10 +12,9 @@ import java.util.List;
  * @param readCalls read system calls since the process started, including those on sockets
  * @param storageBytes bytes read from disk since the process started
  * @param residentBytes the current resident set size
- * @param threads the current thread count
  */
 public record ProcessStats(
-    long majorFaults, long readCalls, long storageBytes, long residentBytes, long threads) {
+    long majorFaults, long readCalls, long storageBytes, long residentBytes) {
   private static final int MAJOR_FAULTS_AFTER_NAME = 9;
 
   public static ProcessStats of(long pid) throws IOException {
@@ -29,8 +28,7 @@ public record ProcessStats(
         Long.parseLong(fields[MAJOR_FAULTS_AFTER_NAME]),
         number(io, "syscr:"),
         number(io, "read_bytes:"),
-        number(status, "VmRSS:") * 1024,
-        number(status, "Threads:"));
+        number(status, "VmRSS:") * 1024);
   }
 
   private static long number(List<String> lines, String name) {
@@ -48,7 +46,6 @@ public record ProcessStats(
         majorFaults - before.majorFaults,
         readCalls - before.readCalls,
         storageBytes - before.storageBytes,
-        residentBytes - before.residentBytes,
-        threads - before.threads);
+        residentBytes - before.residentBytes);
   }
 }
