@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,6 +31,8 @@ class ScanCostIT {
   private static final long START = 1_709_949_600_000L;
   private static final int RECORDS = 66_000;
   private static final int VALUE_BYTES = 1000;
+  private static final int MAX_RECORD_OVERHEAD_BYTES = 13;
+  private static final int BATCH_BYTES = 500_000;
   private static final long STEP_MS = 1_310;
   private static final int WINDOW_RECORDS = 229;
 
@@ -44,15 +47,13 @@ class ScanCostIT {
 
   @BeforeAll
   static void start() throws IOException {
-    // A full export downloads about 5 MB more than the records after the window start. With an
-    // earlier start, that can exceed the size of the topic.
-    firstWindowOffset = 6_000 + Seeds.random().nextInt(1_000);
+    firstWindowOffset = 5_000 + Seeds.random().nextInt(2_000);
     minutesLateOffset = firstWindowOffset + WINDOW_RECORDS + 400;
     hoursLateOffset = firstWindowOffset + 20_000;
     link = new SlowLink();
     cluster = new RecordsCluster(link);
     cluster.create("day", PARTITIONS, Map.of());
-    try (var producer = cluster.producer(Map.of("batch.size", 500_000, "linger.ms", 60_000))) {
+    try (var producer = cluster.producer(Map.of("batch.size", BATCH_BYTES, "linger.ms", 60_000))) {
       byte[] value = new byte[VALUE_BYTES];
       for (long offset = 0; offset < RECORDS; offset++) {
         long step =
@@ -80,7 +81,7 @@ class ScanCostIT {
 
   @Test
   void exportWithoutMaxLateness_findsAllLateRecordsAndPrintsADownloadEstimate() {
-    CliRun run = run("export", "", 100);
+    CliRun run = run("export", "", maxFullExportPercent());
 
     assertThat(run.offsets())
         .containsExactlyInAnyOrderElementsOf(expected(minutesLateOffset, hoursLateOffset));
@@ -122,6 +123,21 @@ class ScanCostIT {
   void maxLatenessWithoutTimeUnitOrCombinedWithExactOption_isRejected() {
     run("export", " --max-lateness 10", 1).assertFailed(2, "--max-lateness '10'", "such as 10m");
     run("window", " --max-lateness 1h --exact", 1).assertFailed(2, "mutually exclusive");
+  }
+
+  /**
+   * The broker fills each Fetch response up to its size limit, so the response ends with part of a
+   * batch. The fetcher discards that part and requests the batch again.
+   */
+  private static double maxFullExportPercent() {
+    int fetchBytes = ConsumerConfig.DEFAULT_MAX_PARTITION_FETCH_BYTES;
+    int recordsPerBatch = BATCH_BYTES / (VALUE_BYTES + MAX_RECORD_OVERHEAD_BYTES);
+    int batchesPerFetch = fetchBytes / BATCH_BYTES;
+    // The window can start anywhere in its first batch.
+    double batches = Math.ceil((double) (RECORDS - firstWindowOffset) / recordsPerBatch) + 1;
+    // Resolving the window takes up to two more fetches.
+    double fetches = Math.ceil(batches / batchesPerFetch) + 2;
+    return 100 * fetches * fetchBytes / RECORDS / VALUE_BYTES;
   }
 
   private static CliRun run(String command, String options, double maxPercent) {
