@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import grpc.health.v1.HealthOuterClass.HealthCheckRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -48,10 +50,6 @@ class CallStatusTest {
   private static final byte[] GARBAGE = {10, 127, 1};
 
   private static final byte[] OVERSIZED = new byte[5 << 20];
-  private static final Duration SHORT = Duration.ofMillis(500);
-
-  /** How much later than the client the server may start its timer; see {@code GrpcTimeout}. */
-  private static final Duration TOLERANCE = SHORT.dividedBy(10);
 
   @Inject GrpcServerHandle server;
   @Inject MeterRegistry registry;
@@ -91,35 +89,24 @@ class CallStatusTest {
 
   @ParameterizedTest
   @MethodSource("methods")
-  void expiredAndCancelledCalls_areCountedWithStatusThatClientReceived(
-      MethodDescriptor<?, ?> method) {
-    await(() -> expireAndAssertCounted(method));
+  void expiredCall_isCountedAsDeadlineExceeded(MethodDescriptor<?, ?> method) {
+    Map<String, Long> before = counts(method);
+    Call expired = new Call(method, CallOptions.DEFAULT, Client.serverOnlyDeadline("50m"));
+    flushConnection();
+    // A client without a timer of its own reports the server's RST_STREAM as CANCELLED.
+    assertThat(expired.status()).isIn(Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED);
+    requireCounted(method, before, Status.Code.DEADLINE_EXCEEDED);
+  }
 
+  @ParameterizedTest
+  @MethodSource("methods")
+  void cancelledCall_isCountedAsCancelled(MethodDescriptor<?, ?> method) {
     Map<String, Long> before = counts(method);
     Call cancelled = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
     flushConnection();
     cancelled.call.cancel("cancelled by the test", null);
     assertThat(cancelled.status()).isEqualTo(Status.Code.CANCELLED);
     requireCounted(method, before, cancelled.status());
-  }
-
-  /**
-   * Lets a call expire and asserts that the metric counted it. Returns false, without a check, if
-   * the server may have received the call too late to distinguish its expiry from a cancellation.
-   */
-  private boolean expireAndAssertCounted(MethodDescriptor<?, ?> method) {
-    Map<String, Long> before = counts(method);
-    long startNanos = System.nanoTime();
-    Call expired = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(SHORT));
-    flushConnection();
-    if (System.nanoTime() - startNanos > TOLERANCE.toNanos()) {
-      expired.call.cancel("sent too late", null);
-      flushConnection(); // The server counts the call before the next attempt starts.
-      return false;
-    }
-    assertThat(expired.status()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-    requireCounted(method, before, expired.status());
-    return true;
   }
 
   /**
@@ -210,14 +197,15 @@ class CallStatusTest {
     private final ClientCall<byte[], byte[]> call;
     private final CompletableFuture<Status.Code> ended = new CompletableFuture<>();
 
-    Call(MethodDescriptor<?, ?> method, CallOptions options) {
+    Call(MethodDescriptor<?, ?> method, CallOptions options, ClientInterceptor... interceptors) {
       call =
-          client.channel.newCall(
-              MethodDescriptor.newBuilder(new BytesMarshaller(), new BytesMarshaller())
-                  .setFullMethodName(method.getFullMethodName())
-                  .setType(method.getType())
-                  .build(),
-              options);
+          ClientInterceptors.intercept(client.channel, interceptors)
+              .newCall(
+                  MethodDescriptor.newBuilder(new BytesMarshaller(), new BytesMarshaller())
+                      .setFullMethodName(method.getFullMethodName())
+                      .setType(method.getType())
+                      .build(),
+                  options);
       call.start(this, new Metadata());
       call.request(10);
     }
@@ -228,7 +216,7 @@ class CallStatusTest {
     }
 
     Status.Code status() {
-      return ended.orTimeout(10, TimeUnit.SECONDS).join();
+      return ended.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
     @Override

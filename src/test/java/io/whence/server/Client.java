@@ -14,7 +14,6 @@ import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
@@ -27,14 +26,11 @@ import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.RecordData;
 import io.whence.v1.ResolverServiceGrpc;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /** A client of the server under test. */
 final class Client implements AutoCloseable {
-  private static final int MAX_EXPIRY_ATTEMPTS = 5;
-
   final ManagedChannel channel;
   final ResolverServiceGrpc.ResolverServiceBlockingStub resolver;
   final LogServiceGrpc.LogServiceBlockingStub log;
@@ -87,24 +83,6 @@ final class Client implements AutoCloseable {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER), timeout);
     return MetadataUtils.newAttachHeadersInterceptor(headers);
-  }
-
-  /**
-   * Returns the failure of a stream with a {@link #serverOnlyDeadline}. The server sends the status
-   * at most 100 ms before the deadline, and gRPC resets the stream if the server was paused for all
-   * of that time. Such a stream is repeated, up to a limit.
-   */
-  static StatusRuntimeException expire(Callable<StatusRuntimeException> stream) throws Exception {
-    for (int attempt = 1; ; attempt++) {
-      StatusRuntimeException failure = stream.call();
-      // Each proxy reports a reset in its own way, but never with the server's error details.
-      boolean reset =
-          failure.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED
-              && StatusProto.fromThrowable(failure).getDetailsCount() == 0;
-      if (!reset || attempt == MAX_EXPIRY_ATTEMPTS) {
-        return failure;
-      }
-    }
   }
 
   /** Runs a call that must fail. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import io.whence.testkit.Directories;
 import io.whence.testkit.HttpProxy;
 import io.whence.testkit.Tags;
@@ -108,22 +109,25 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void serverEnforcedDeadlineThroughProxy_failsWithDeadlineExceeded(HttpProxy.Kind kind)
-      throws Exception {
+  void serverEnforcedDeadlineThroughProxy_endsTheCall(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       ResolverServiceGrpc.ResolverServiceStub stub =
           ResolverServiceGrpc.newStub(client.channel)
               .withInterceptors(Client.serverOnlyDeadline("3S"));
       String topic = topic(client);
-      StatusRuntimeException failure =
-          Client.expire(
-              () -> {
-                OpenWatch watch = OpenWatch.start(stub, topic, T + 50);
-                assertThat(watch.next().hasStarted()).isTrue();
-                return watch.failure();
-              });
+      long startNanos = System.nanoTime();
 
-      assertThat(Client.reason(failure)).isEqualTo("DEADLINE_EXCEEDED");
+      StatusRuntimeException failure = OpenWatch.start(stub, topic, T + 50).failure();
+
+      // The server sends its status 100 ms early. If it is paused for that long, gRPC resets the
+      // stream instead, which each proxy reports in its own way and without error details.
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+          .isGreaterThanOrEqualTo(Duration.ofMillis(2_900));
+      if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        assertThat(Client.reason(failure)).isEqualTo("DEADLINE_EXCEEDED");
+      } else {
+        assertThat(StatusProto.fromThrowable(failure).getDetailsList()).isEmpty();
+      }
     }
   }
 
@@ -137,7 +141,7 @@ class ProxyProcessIT {
       List<OpenWatch> otherWatches = watches(stub, topic);
       OpenStream stream = new OpenStream(stub);
       List<OpenWatch> cancelled = watches(stub, topic);
-      List<OpenWatch> expiring = watches(stub.withDeadlineAfter(3, TimeUnit.SECONDS), topic);
+      List<OpenWatch> expiring = startWatches(stub.withDeadlineAfter(3, TimeUnit.SECONDS), topic);
 
       cancelled.forEach(OpenWatch::cancel);
       for (OpenWatch watch : expiring) {
@@ -196,13 +200,19 @@ class ProxyProcessIT {
         : stub.withInterceptors(Client.serverOnlyDeadline(ms + "m"));
   }
 
-  /** Starts watches for a future timestamp, and waits until all have started. */
-  private static List<OpenWatch> watches(ResolverServiceGrpc.ResolverServiceStub stub, String topic)
-      throws InterruptedException {
+  private static List<OpenWatch> startWatches(
+      ResolverServiceGrpc.ResolverServiceStub stub, String topic) {
     List<OpenWatch> watches = new ArrayList<>();
     for (int i = 0; i < OTHER_WATCHES; i++) {
       watches.add(OpenWatch.start(stub, topic, T + 50));
     }
+    return watches;
+  }
+
+  /** Starts watches for a future timestamp, and waits until all have started. */
+  private static List<OpenWatch> watches(ResolverServiceGrpc.ResolverServiceStub stub, String topic)
+      throws InterruptedException {
+    List<OpenWatch> watches = startWatches(stub, topic);
     for (OpenWatch watch : watches) {
       assertThat(watch.next().hasStarted()).isTrue();
     }

@@ -32,6 +32,6 @@ public class ServerTestProfile implements QuarkusTestProfile {
 
   @Override
   public Set<Class<?>> getEnabledAlternatives() {
-    return Set.of(FakePlan.class, FakeResolver.class, FakeClock.class);
+    return Set.of(FakePlan.class, FakeResolver.class, FakeClock.class, FakeTimers.class);
   }
 }

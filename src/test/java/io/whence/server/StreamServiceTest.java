@@ -45,6 +45,7 @@ class StreamServiceTest {
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
+  @Inject FakeTimers timers;
   @Inject Dispatcher dispatcher;
   @Inject TimestampStreams streams;
 
@@ -67,17 +68,15 @@ class StreamServiceTest {
 
   @Test
   void streamDeadline_isEnforcedByTheServer() throws Exception {
-    var failure =
-        Client.expire(
-            () -> {
-              Stream stream = new Stream("2S");
-              stream.call.request(2);
-              stream.send(message(1, request(TOPIC)));
-              assertThat(stream.next().getTag()).isEqualTo(1);
-              return stream.status.get(20, TimeUnit.SECONDS).asRuntimeException();
-            });
+    Stream stream = new Stream("2H");
+    stream.call.request(2);
+    stream.send(message(1, request(TOPIC)));
+    assertThat(stream.next().getTag()).isEqualTo(1);
 
-    assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    timers.fire();
+
+    assertThat(stream.status.get(60, TimeUnit.SECONDS).getCode())
+        .isEqualTo(Status.Code.DEADLINE_EXCEEDED);
     await(() -> streams.openCount() == 0);
   }
 

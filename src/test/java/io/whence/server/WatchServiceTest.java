@@ -36,6 +36,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
@@ -44,6 +45,7 @@ class WatchServiceTest {
   private static int topics;
 
   @Inject GrpcServerHandle server;
+  @Inject FakeTimers timers;
   @Inject Watches watches;
 
   private Client client;
@@ -124,17 +126,16 @@ class WatchServiceTest {
   }
 
   @Test
-  void watchDeadline_isEnforcedByTheServer() throws Exception {
-    var resolver = client.resolver.withInterceptors(Client.serverOnlyDeadline("2S"));
+  @Timeout(60)
+  void watchDeadline_isEnforcedByTheServer() {
+    var resolver = client.resolver.withInterceptors(Client.serverOnlyDeadline("2H"));
+    Iterator<WatchTimestampResponse> events = resolver.watchTimestamp(request(T));
+    assertThat(events.next().hasStarted()).isTrue();
+
+    timers.fire();
 
     StatusRuntimeException failure =
-        Client.expire(
-            () -> {
-              Iterator<WatchTimestampResponse> events = resolver.watchTimestamp(request(T));
-              return Client.failure(
-                  () -> events.forEachRemaining(event -> assertThat(event).isNotNull()));
-            });
-
+        Client.failure(() -> events.forEachRemaining(event -> assertThat(event).isNotNull()));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
     assertThat(Client.reason(failure)).isEqualTo("DEADLINE_EXCEEDED");
     awaitNoWatch();

@@ -19,11 +19,11 @@ import java.util.function.Supplier;
  * require. Thread-safe.
  */
 @Singleton
-public final class EventLoopExecutor implements Executor, Supplier<EventLoop> {
+public class EventLoopExecutor implements Executor, Supplier<EventLoop> {
   private final List<Loop> loops = new ArrayList<>();
   private final ThreadLocal<Loop> current = ThreadLocal.withInitial(this::loopOfThread);
 
-  EventLoopExecutor(Vertx vertx) {
+  protected EventLoopExecutor(Vertx vertx) {
     VertxInternal internal = (VertxInternal) vertx;
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     for (EventExecutor loop : internal.getEventLoopGroup()) {
