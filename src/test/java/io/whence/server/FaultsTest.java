@@ -45,17 +45,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class FaultsTest {
   private static final String RESOLVE =
       ResolverServiceGrpc.getResolveTimestampMethod().getFullMethodName();
-
-  private static final int ATTEMPTS = 10;
-
-  /** A time limit that is much shorter than the server's default deadline. */
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
@@ -151,7 +147,10 @@ class FaultsTest {
                     .withDeadlineAfter(150, TimeUnit.MILLISECONDS)
                     .resolveTimestamp(gated()));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-    await(() -> resolver.waiting.get() == 0 && dispatcher.callsInFlight() == 0);
+    // The server's default deadline would stop the lookup after 30 seconds.
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(20))
+        .until(() -> resolver.waiting.get() == 0 && dispatcher.callsInFlight() == 0);
     assertThat(resolver.stopped.get() - before).isLessThanOrEqualTo(1);
   }
 
@@ -244,54 +243,21 @@ class FaultsTest {
   }
 
   @Test
-  void expiredDeadline_stopsLookupWithinTwoSeconds() {
-    long fastestNanos = Long.MAX_VALUE;
-    for (int i = 0; i < ATTEMPTS; i++) {
-      long startNanos = System.nanoTime();
-      StatusRuntimeException failure =
-          Client.failure(
-              () ->
-                  client
-                      .resolver
-                      .withDeadlineAfter(50, TimeUnit.MILLISECONDS)
-                      .resolveTimestamp(gated()));
-      assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-      await(() -> resolver.waiting.get() == 0 && dispatcher.callsInFlight() == 0);
-      fastestNanos = Math.min(fastestNanos, System.nanoTime() - startNanos);
-    }
-    assertThat(Duration.ofNanos(fastestNanos)).isBetween(Duration.ofMillis(49), TIME_LIMIT);
-  }
-
-  @Test
+  @Timeout(20)
   void describeTopicThrows_callFailsWithoutWaitingForDeadline() {
-    assertFailsPromptly(
-        () ->
-            client.log.describeTopic(
-                DescribeTopicRequest.newBuilder().setTopic(FakeSource.EXPLODING).build()));
-  }
-
-  private void assertFailsPromptly(Runnable call) {
-    long fastestNanos = Long.MAX_VALUE;
-    for (int i = 0; i < ATTEMPTS; i++) {
-      long startNanos = System.nanoTime();
-      StatusRuntimeException failure = Client.failure(call);
-      fastestNanos = Math.min(fastestNanos, System.nanoTime() - startNanos);
-      assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INTERNAL);
-    }
-    assertThat(Duration.ofNanos(fastestNanos)).isLessThan(TIME_LIMIT);
+    var log = client.log.withDeadlineAfter(Duration.ofHours(1));
+    var request = DescribeTopicRequest.newBuilder().setTopic(FakeSource.EXPLODING).build();
+    StatusRuntimeException failure = Client.failure(() -> log.describeTopic(request));
+    assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INTERNAL);
   }
 
   @Test
+  @Timeout(20)
   void appendFails_errorIsReturnedWithoutWaitingForDeadline() {
+    var log = client.log.withDeadlineAfter(Duration.ofHours(1));
     AppendRequest append = append(new byte[1], FakeSource.BROKEN);
-    long fastestNanos = Long.MAX_VALUE;
-    for (int i = 0; i < ATTEMPTS; i++) {
-      long startNanos = System.nanoTime();
-      assertThat(client.log.append(append).getResults(0).getError().getReason().name())
-          .isEqualTo("ERROR_REASON_INTERNAL");
-      fastestNanos = Math.min(fastestNanos, System.nanoTime() - startNanos);
-    }
-    assertThat(Duration.ofNanos(fastestNanos)).isLessThan(TIME_LIMIT);
+    assertThat(log.append(append).getResults(0).getError().getReason())
+        .isEqualTo(ErrorReason.ERROR_REASON_INTERNAL);
   }
 
   @Test

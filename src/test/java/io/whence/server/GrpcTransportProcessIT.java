@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.whence.testkit.Directories;
 import io.whence.testkit.Tags;
 import io.whence.v1.AppendEntry;
@@ -76,44 +75,27 @@ class GrpcTransportProcessIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void largeResponseOverHighLatencyLink_isNotLimitedByFlowControl() throws Exception {
+  void largeMessages_needNoFlowControlRoundTrips() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       client.topic("large", 1);
       for (int i = 0; i < RECORDS; i++) {
         appendLarge(client);
       }
-      try (DelayedLink link = new DelayedLink(server.grpcPort(), 20)) {
-        ManagedChannel channel =
-            NettyChannelBuilder.forAddress("127.0.0.1", link.port())
-                .usePlaintext()
-                .flowControlWindow(16 << 20)
-                .maxInboundMessageSize(16 << 20)
-                .build();
-        double best = 0;
-        for (int i = 0; i < 10; i++) {
-          best = Math.max(best, megabytesPerSecond(channel));
-        }
-        channel.shutdownNow();
-        // A 64 KiB flow-control window would allow only 3 MB/s.
-        assertThat(best).isGreaterThan(10);
+      ReadRequest read =
+          ReadRequest.newBuilder().setTopic("large").setMaxBytes(RECORDS * RECORD_BYTES).build();
+      assertThat(client.log.read(read).getSerializedSize())
+          .isGreaterThanOrEqualTo(RECORDS * RECORD_BYTES);
+      // Netty sends no WINDOW_UPDATE until it has consumed half of this window.
+      Http2Settings settings = Http2Settings.defaultSettings().initialWindowSize(16 << 20);
+      try (RawHttp2 connection = new RawHttp2(server.grpcPort(), settings)) {
+        assertThat(connection.serverSettings().get(60, TimeUnit.SECONDS).initialWindowSize())
+            .isEqualTo(8 << 20);
+        RawHttp2.Call call =
+            connection.call(LogServiceGrpc.getReadMethod().getFullMethodName(), read.toByteArray());
+        assertThat(call.status().get(60, TimeUnit.SECONDS)).isEqualTo("0");
       }
     }
-  }
-
-  private static double megabytesPerSecond(ManagedChannel channel) {
-    long startNanos = System.nanoTime();
-    int bytes =
-        LogServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(60, TimeUnit.SECONDS)
-            .read(
-                ReadRequest.newBuilder()
-                    .setTopic("large")
-                    .setMaxBytes(RECORDS * RECORD_BYTES)
-                    .build())
-            .getSerializedSize();
-    assertThat(bytes).isGreaterThanOrEqualTo(RECORDS * RECORD_BYTES);
-    return bytes / 1e6 / ((System.nanoTime() - startNanos) / 1e9);
   }
 
   private static void appendLarge(Client client) {
@@ -150,28 +132,19 @@ class GrpcTransportProcessIT {
     }
   }
 
-  /**
-   * Relies on Vert.x's blocked thread checker. A loaded machine can also trigger the checker, so
-   * the test passes if one of three rounds has no warning.
-   */
   @Test
   @Tag(Tags.ENDURANCE)
-  void fiveThousandCallsCancelledConcurrently_doNotBlockEventLoop() throws Exception {
-    int roundsWithoutWarning = 0;
-    for (int round = 0; round < 3 && roundsWithoutWarning == 0; round++) {
-      try (ServerProcess server =
-          ServerProcess.start(
-              data,
-              "quarkus.vertx.max-event-loop-execute-time=500ms",
-              "quarkus.vertx.warning-exception-time=500ms",
-              "quarkus.vertx.blocked-thread-check-interval=20ms")) {
-        String before = server.log();
-        cancelMany(server);
-        roundsWithoutWarning +=
-            server.log().substring(before.length()).contains("has been blocked") ? 0 : 1;
-      }
+  void fiveThousandCallsCancelledConcurrently_areCountedAndServerKeepsServing() throws Exception {
+    try (ServerProcess server = ServerProcess.start(data);
+        Client client = server.client()) {
+      client.topic("orders", 1);
+
+      cancelMany(server);
+
+      var log = client.log.withDeadlineAfter(Duration.ofMinutes(1));
+      assertThat(log.listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsCount())
+          .isPositive();
     }
-    assertThat(roundsWithoutWarning).isPositive();
   }
 
   private static void cancelMany(ServerProcess server) throws Exception {

@@ -21,6 +21,8 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2PingFrame;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2SettingsFrame;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.util.ReferenceCountUtil;
@@ -37,8 +39,13 @@ final class RawHttp2 implements AutoCloseable {
   private final AtomicReference<CompletableFuture<Void>> pingAck =
       new AtomicReference<>(new CompletableFuture<>());
   private final CompletableFuture<String> goAway = new CompletableFuture<>();
+  private final CompletableFuture<Http2Settings> serverSettings = new CompletableFuture<>();
 
   RawHttp2(int port) throws InterruptedException {
+    this(port, Http2Settings.defaultSettings());
+  }
+
+  RawHttp2(int port, Http2Settings settings) throws InterruptedException {
     connection =
         new Bootstrap()
             .group(group)
@@ -50,7 +57,7 @@ final class RawHttp2 implements AutoCloseable {
                     channel
                         .pipeline()
                         .addLast(
-                            Http2FrameCodecBuilder.forClient().build(),
+                            Http2FrameCodecBuilder.forClient().initialSettings(settings).build(),
                             new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()),
                             new ConnectionReader());
                   }
@@ -104,6 +111,10 @@ final class RawHttp2 implements AutoCloseable {
     return goAway;
   }
 
+  CompletableFuture<Http2Settings> serverSettings() {
+    return serverSettings;
+  }
+
   boolean isOpen() {
     return connection.isActive();
   }
@@ -131,6 +142,9 @@ final class RawHttp2 implements AutoCloseable {
     public void channelRead(ChannelHandlerContext context, Object frame) {
       if (frame instanceof Http2PingFrame ping && ping.ack()) {
         pingAck.get().complete(null);
+      }
+      if (frame instanceof Http2SettingsFrame received) {
+        serverSettings.complete(received.settings());
       }
       if (frame instanceof Http2GoAwayFrame end) {
         goAway.complete(end.content().toString(StandardCharsets.UTF_8));
