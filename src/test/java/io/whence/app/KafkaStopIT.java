@@ -1,7 +1,7 @@
 package io.whence.app;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.micrometer.prometheus.PrometheusConfig;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
@@ -40,7 +40,7 @@ class KafkaStopIT {
   private static final List<String> NAMES = List.of("east", "west");
 
   /** Above the sum of the shutdown timeouts, and far below the request timeout. */
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration HANG_LIMIT = Duration.ofSeconds(40);
 
   @TempDir private Path directory;
   private final PrometheusMeterRegistry registry =
@@ -69,7 +69,7 @@ class KafkaStopIT {
       String prefix = "whence.kafka." + name;
       settings.put(prefix + ".bootstrap", broker.bootstrapServers());
       settings.put(prefix + ".lanes", "8");
-      settings.put(prefix + ".request-timeout", "5m");
+      settings.put(prefix + ".request-timeout", "1h");
       settings.put(prefix + ".refresh", "200ms");
       settings.put(prefix + ".lag-interval", "200ms");
       settings.put(prefix + ".compaction-check", "1s");
@@ -100,17 +100,13 @@ class KafkaStopIT {
           .atMost(Duration.ofSeconds(60))
           .until(() -> sources.stream().allMatch(source -> source.health().state() == State.READY));
       broker.pause();
-      long startNanos = System.nanoTime();
       try {
         // Give every fetcher and poller time to block on a request.
         await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
-        startNanos = System.nanoTime();
-        Sources.close(lifecycles);
+        assertTimeoutPreemptively(HANG_LIMIT, () -> Sources.close(lifecycles));
       } finally {
         broker.resume();
       }
-      Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
-      assertThat(elapsed).isLessThan(LIMIT);
     }
   }
 }

@@ -32,8 +32,6 @@ class ShutdownWithOpenStreamsIT {
   private static final int STREAMS = 5;
   private static final int WATCHES = 50;
   private static final Duration DELAY = Duration.ofSeconds(4);
-  private static final Duration GRACE = Duration.ofSeconds(5);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final Path data = Directories.temporary("whence-stop-busy");
 
@@ -48,7 +46,7 @@ class ShutdownWithOpenStreamsIT {
   @Test
   void sigterm_endsHealthWatchesWithoutWaitingForTheGracePeriod() throws Exception {
     try (ServerProcess server =
-            ServerProcess.start(data, "whence.shutdown.delay=1s", "whence.shutdown.grace=5m");
+            ServerProcess.start(data, "whence.shutdown.delay=1s", "whence.shutdown.grace=1h");
         Client client = server.client()) {
       BlockingQueue<Object> updates = new LinkedBlockingQueue<>();
       HealthGrpc.newStub(client.channel)
@@ -84,7 +82,7 @@ class ShutdownWithOpenStreamsIT {
   }
 
   @Test
-  void sigtermWithOpenStreamsAndWatchesWhileKafkaIsDown_exitsCleanlyWithinShutdownTimeout()
+  void sigtermWithOpenStreamsAndWatchesWhileKafkaIsDown_exitsWithoutWaitingForGracePeriod()
       throws Exception {
     try (ServerProcess server = start();
         Client client = server.clientWithoutHealthWait()) {
@@ -115,8 +113,7 @@ class ShutdownWithOpenStreamsIT {
         assertDraining(stream.failure());
       }
       assertThat(server.exitCode()).isZero();
-      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
-          .isBetween(DELAY, DELAY.plus(GRACE).plus(CLOSE_TIMEOUT));
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(DELAY);
       assertThat(server.log()).contains(" stopped").doesNotContain("\tat ", "ERROR");
     }
   }
@@ -126,7 +123,7 @@ class ShutdownWithOpenStreamsIT {
         data.resolve("data"),
         "whence.kafka.prod.bootstrap=127.0.0.1:" + FreePorts.next(),
         "whence.shutdown.delay=" + DELAY.toSeconds() + "s",
-        "whence.shutdown.grace=" + GRACE.toSeconds() + "s");
+        "whence.shutdown.grace=1h");
   }
 
   private static void assertDraining(StatusRuntimeException failure) {

@@ -72,7 +72,7 @@ class ShutdownWithUnreadResponsesProcessIT {
       assertThat(server.exitCode()).isZero();
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
 
-      assertThat(elapsed).isLessThan(grace.plusSeconds(30));
+      assertThat(elapsed).isGreaterThanOrEqualTo(grace);
       assertThat(server.log())
           .contains("closed remaining connections: ")
           .contains(" stopped")

@@ -9,7 +9,9 @@ import static io.whence.commit.kafka.Writes.request;
 import static io.whence.commit.kafka.Writes.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.whence.commit.CommitReply;
 import io.whence.kafka.RetryPolicy;
@@ -30,11 +32,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Calls end within the retry limit during an outage, and succeed again after it. */
+/** Calls time out during an outage, and succeed again after it. */
 @Tag(Tags.ENDURANCE)
 class KafkaGroupOutageIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration LIMIT = new RetryPolicy(TIMEOUT).limit().plusSeconds(10);
+
+  /** Three times the retry limit, but less than the Kafka client's default timeout. */
+  private static final Duration HANG_LIMIT = new RetryPolicy(TIMEOUT).limit().multipliedBy(3);
+
   private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(60);
 
   @Test
@@ -48,9 +53,8 @@ class KafkaGroupOutageIT {
       Awaitility.await().atMost(RECOVERY_LIMIT).until(() -> committed(longTimeout, "g", 0) == 3);
       cluster.broker.kill();
 
-      long startNanos = System.nanoTime();
       CommitReply reply = offsets.commit(named(request("g", write(0, 4)), "r"), Cancellation.NONE);
-      assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(TIMEOUT);
+      assertThat(reply.durable()).as("commit() does not wait for the broker").isNotDone();
       assertThat(reply.hasResults()).isFalse();
       assertUnavailable(() -> await(reply.durable()));
       assertUnavailable(() -> offsets.group("g"));
@@ -191,14 +195,13 @@ class KafkaGroupOutageIT {
   }
 
   private static void assertUnavailable(ThrowingCallable work) {
-    long startNanos = System.nanoTime();
-    assertThatThrownBy(work)
+    Throwable failure = assertTimeoutPreemptively(HANG_LIMIT, () -> catchThrowable(work));
+    assertThat(failure)
         .isInstanceOfSatisfying(
             WhenceException.class,
             e ->
                 assertThat(e.reason())
                     .as(e.getMessage())
                     .isEqualTo(ErrorReason.LEADER_UNAVAILABLE));
-    assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(LIMIT);
   }
 }

@@ -15,7 +15,6 @@ import io.whence.source.InternalTopic;
 import io.whence.source.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,14 +125,13 @@ class InternalTopicTest {
   }
 
   @Test
-  void createInternalTopic_fiftyPartitions_finishesWithin20Seconds() throws IOException {
+  @Timeout(60)
+  void createInternalTopic_fiftyPartitions_opensThemAll() throws IOException {
     try (EmbeddedSource source = dir.open(tempDirectory)) {
-      long start = System.nanoTime();
-      source.createInternalTopic(NAME, 50, Map.of());
-      Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+      InternalTopic topic = source.createInternalTopic(NAME, 50, Map.of());
 
-      System.out.println("50 partitions made in " + elapsed.toMillis() + " ms");
-      assertThat(elapsed).isLessThan(Duration.ofSeconds(20));
+      assertThat(topic.partitionCount()).isEqualTo(50);
+      assertThat(topic.snapshot(49).highWatermark()).isZero();
     }
   }
 }

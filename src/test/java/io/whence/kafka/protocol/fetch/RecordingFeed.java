@@ -22,7 +22,6 @@ class RecordingFeed implements PartitionFeed {
   private final TopicPartition partition;
   private final TopicId topicId;
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-  private final List<Long> deliveryNanos = new ArrayList<>();
   private final List<KafkaFault> faults = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private final AtomicInteger calls = new AtomicInteger();
@@ -100,7 +99,6 @@ class RecordingFeed implements PartitionFeed {
     byte[] copy = new byte[batches.remaining()];
     batches.duplicate().get(copy);
     bytes.writeBytes(copy);
-    deliveryNanos.add(System.nanoTime());
     position = next;
   }
 
@@ -177,10 +175,6 @@ class RecordingFeed implements PartitionFeed {
 
   synchronized List<String> events() {
     return List.copyOf(events);
-  }
-
-  synchronized long lastDeliveryNanos() {
-    return deliveryNanos.get(deliveryNanos.size() - 1);
   }
 
   void limit(Bandwidth limit) {

@@ -2,6 +2,7 @@ package io.whence.kafka.protocol.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
@@ -190,7 +191,7 @@ class ReplicaFetcherOutageIT {
       RecordingFeed feed = fetcher.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
       await().atMost(LIMIT).until(() -> feed.events().contains("position"));
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
-      assertQuickClose(fetcher);
+      assertCloses(fetcher);
     }
   }
 
@@ -207,7 +208,7 @@ class ReplicaFetcherOutageIT {
           .during(Duration.ofSeconds(2))
           .atMost(LIMIT)
           .until(() -> fetcher.threads.stream().allMatch(Thread::isAlive));
-      assertQuickClose(fetcher);
+      assertCloses(fetcher);
     }
   }
 
@@ -232,13 +233,11 @@ class ReplicaFetcherOutageIT {
     RecordingFeed feed = fetcher.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
     await().atMost(LIMIT).until(() -> fetcher.events.fetcherFailures.size() > 1);
     await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
-    assertQuickClose(fetcher);
+    assertCloses(fetcher);
   }
 
-  private static void assertQuickClose(TestFetcher fetcher) {
-    long start = System.nanoTime();
-    fetcher.close();
-    assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isLessThan(6_000);
+  private static void assertCloses(TestFetcher fetcher) {
+    assertTimeoutPreemptively(LIMIT, fetcher::close);
     await().atMost(LIMIT).until(() -> fetcher.threads.stream().noneMatch(Thread::isAlive));
   }
 

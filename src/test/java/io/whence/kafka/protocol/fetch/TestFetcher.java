@@ -14,6 +14,9 @@ final class TestFetcher implements AutoCloseable {
   /** Limits with short backoffs, and a timeout that is long enough for a heavily loaded machine. */
   static final FetchLimits QUICK = limits(Duration.ofMillis(500), Duration.ofSeconds(10));
 
+  /** Limits under which the broker holds a Fetch request until a record arrives. */
+  static final FetchLimits LONG_POLL = limits(Duration.ofHours(1), Duration.ofSeconds(10));
+
   /** Limits with a short timeout, for tests with unresponsive brokers. */
   static final FetchLimits SHORT_TIMEOUT = limits(Duration.ofMillis(500), Duration.ofSeconds(1));
 
