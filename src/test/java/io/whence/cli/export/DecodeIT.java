@@ -66,16 +66,20 @@ class DecodeIT {
         ServerProcess.start(
             directory.resolve("data"),
             "whence.kafka.k.bootstrap=" + cluster.address(),
+            "whence.kafka.k.request-timeout=30s",
             "whence.kafka.k.client-properties=" + clientFile,
             "whence.kafka.k.start=never",
             "whence.kafka.events.bootstrap=" + cluster.address(),
+            "whence.kafka.events.request-timeout=30s",
             "whence.kafka.events.client-properties=" + clientFile,
             "whence.kafka.events.topics=unregistered",
             "whence.kafka.events.commit-as=k",
             "whence.kafka.events.event-time=value:/t,unit=s",
             "whence.kafka.bare.bootstrap=" + cluster.address(),
+            "whence.kafka.bare.request-timeout=30s",
             "whence.kafka.bare.start=never",
             "whence.kafka.wrong.bootstrap=" + cluster.address(),
+            "whence.kafka.wrong.request-timeout=30s",
             "whence.kafka.wrong.start=never",
             "whence.kafka.wrong.schema-registry.url="
                 + registry.url().replace("//", "//a:s3cret@"));
@@ -93,6 +97,7 @@ class DecodeIT {
             "plain",
             "linked",
             "glue",
+            "timed",
             "unregistered")) {
       cluster.create(topic, 1, Map.of());
     }
@@ -116,6 +121,7 @@ class DecodeIT {
     records.add(
         record("glue", null, HexFormat.of().parseHex("0300b7b4a7f09c964e4aa687fb5de9ef0c6354")));
     records.add(record("unregistered", null, HexFormat.of().parseHex("000000030154")));
+    records.add(record("timed", null, new byte[] {8, 42}));
     registry.registerInContext(".dc1", "linked-value", 1, FakeRegistry.schema("AVRO", UNION));
     cluster.send(records);
   }
@@ -179,8 +185,6 @@ class DecodeIT {
   void eventTimeOfARequest_isReadWithTheSchemaFile() throws IOException {
     Path schema =
         Files.writeString(directory.resolve("time.proto"), "message T { optional int64 t = 1; }");
-    cluster.create("timed", 1, Map.of());
-    cluster.send(List.of(record("timed", null, new byte[] {8, 42})));
 
     assertThat(run("export timed --event-time value:/t,unit=s --schema " + schema).out())
         .contains("\"eventTimestamp\":42000");

@@ -40,6 +40,7 @@ class FollowingHealthTest {
       new KafkaFault(ErrorReason.NOT_AUTHORIZED, "may not be read");
 
   @TempDir private Path directory;
+  private final long startNanos = System.nanoTime();
   private long nanos;
   private final List<FollowedPartition> partitions = new ArrayList<>();
   private final FollowingHealth health = new FollowingHealth(MAX, () -> System.nanoTime() + nanos);
@@ -86,6 +87,12 @@ class FollowingHealthTest {
   /** Simulates a Fetch response whose high watermark is ahead of the replica. */
   private void reportLag(int partition) {
     partitions.get(partition).unchanged(new FetchedBounds(0, 9, 9, 0, System.nanoTime()));
+  }
+
+  /** Asserts that an age has grown by at most the duration of the test. */
+  private void assertAge(long ageMs, long initialMs) {
+    long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    assertThat(ageMs).isBetween(initialMs, initialMs + elapsedMs + 1);
   }
 
   private SourceHealth currentHealth() {
@@ -162,8 +169,11 @@ class FollowingHealthTest {
 
     confirm(0, 0);
     assertThat(currentHealth().state()).isEqualTo(State.STALE);
-    assertThat(currentHealth().reason())
-        .startsWith("orders-1: was last in sync with the leader 35");
+    SourceHealth stale = currentHealth();
+    long stalenessMs = stale.partitions().maxStalenessMs();
+    assertAge(stalenessMs, 35_000);
+    assertThat(stale.reason())
+        .isEqualTo("orders-1: was last in sync with the leader " + stalenessMs + " ms ago");
     assertThat(currentHealth().partitions().serving()).isEqualTo(1);
 
     confirm(0, 0);
@@ -265,10 +275,10 @@ class FollowingHealthTest {
 
     partitions.get(0).compaction().markPolicyCompacted();
     partitions.get(0).compaction().recordCheck(System.nanoTime() - TimeUnit.SECONDS.toNanos(50), 0);
-    assertThat(currentHealth().partitions().compactionCheckAgeMs()).isBetween(50_000L, 60_000L);
+    assertAge(currentHealth().partitions().compactionCheckAgeMs(), 50_000);
 
     partitions.get(1).compaction().markPolicyCompacted();
     partitions.get(1).compaction().recordCheck(System.nanoTime() - TimeUnit.SECONDS.toNanos(90), 0);
-    assertThat(currentHealth().partitions().compactionCheckAgeMs()).isBetween(90_000L, 100_000L);
+    assertAge(currentHealth().partitions().compactionCheckAgeMs(), 90_000);
   }
 }
