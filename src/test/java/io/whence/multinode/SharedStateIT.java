@@ -11,6 +11,7 @@ import io.whence.testkit.TextCalls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,11 @@ class SharedStateIT {
     Path policy = Files.writeString(home.resolve("policy.yaml"), POLICY);
     try (KafkaBroker broker = SharedBroker.borrow();
         Admin admin = broker.admin();
-        Nodes nodes = new Nodes(List.of(), "whence.access.policy=" + policy)) {
+        Nodes nodes =
+            new Nodes(
+                List.of(),
+                "whence.access.policy=" + policy,
+                "whence.cluster.session-timeout=30s")) {
       KafkaCoordinators.await(admin);
       KafkaTopics.create(admin, "orders", 1);
       TextCalls first = clientFor("sre", nodes.add(broker.bootstrapServers()));
@@ -53,14 +58,7 @@ class SharedStateIT {
       for (int i = 1; i <= 3; i++) {
         (i == 2 ? second : first).ok("CommitOffset", COMMIT.formatted(i));
       }
-      // With transaction version 1, only fencing increments the epoch.
-      assertThat(
-              admin
-                  .describeTransactions(List.of("whence-kafka-g"))
-                  .description("whence-kafka-g")
-                  .get()
-                  .producerEpoch())
-          .isZero();
+      awaitForwarding(admin, first, second);
       String apply = first.plan("group: 'g' target {earliest {}}");
 
       nodes.get(0).process().kill();
@@ -76,6 +74,30 @@ class SharedStateIT {
           .startsWith("PERMISSION_DENIED");
       assertThat(second.ok("ListTopics", "")).doesNotContain("__whence");
     }
+  }
+
+  /**
+   * Waits until commits through both nodes use one producer. A node does not forward commits while
+   * its last ping of the group's owner has failed.
+   */
+  private static void awaitForwarding(Admin admin, TextCalls first, TextCalls second) {
+    String commit =
+        "group: 'f' request_id: 'f%d' entries {topic: 'orders' next_offset: %<d allow_out_of_range: true}";
+    AtomicInteger offset = new AtomicInteger();
+    Nodes.await("commits are forwarded")
+        .until(
+            () -> {
+              first.ok("CommitOffset", commit.formatted(offset.incrementAndGet()));
+              int epoch = producerEpoch(admin, "whence-kafka-f");
+              second.ok("CommitOffset", commit.formatted(offset.incrementAndGet()));
+              first.ok("CommitOffset", commit.formatted(offset.incrementAndGet()));
+              return producerEpoch(admin, "whence-kafka-f") == epoch;
+            });
+  }
+
+  /** With transaction version 1, only fencing increments the epoch. */
+  private static int producerEpoch(Admin admin, String id) throws Exception {
+    return admin.describeTransactions(List.of(id)).description(id).get().producerEpoch();
   }
 
   private static TextCalls clientFor(String principal, Node node) {
