@@ -61,6 +61,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MembershipIT {
   private static final int PARTITIONS = 30;
   private static final int RECORDS = 5;
+
+  /** For tests in which no session may expire. It slows heartbeats, and therefore rebalances. */
+  private static final Duration LONG_SESSION = Duration.ofSeconds(7);
+
   private static KafkaBroker broker;
   private static Admin admin;
 
@@ -239,6 +243,7 @@ class MembershipIT {
 
   @Test
   void threeNodeCluster_reassignsPartitionsAfterTopicChangesAndNodeShutdown() throws Exception {
+    session = LONG_SESSION;
     createTopic();
     reassignDelay = Duration.ofMillis(300);
     join("a");
@@ -355,6 +360,7 @@ class MembershipIT {
   @Test
   void nodeWithDuplicateIdOrConflictingSettings_cannotJoinUntilTheConflictIsResolved()
       throws Exception {
+    session = LONG_SESSION;
     start = new StartPoint.Never();
     join("a");
     awaitWarm();
