@@ -13,6 +13,8 @@ public class ArchivesProfile implements QuarkusTestProfile {
   public Map<String, String> getConfigOverrides() {
     Path directory = Directories.temporary("whence-archives");
     Map<String, String> overrides = new HashMap<>();
+    // Test properties such as whence.seed are not settings.
+    overrides.put("smallrye.config.mapping.validate-unknown", "false");
     overrides.put("whence.grpc.port", "0");
     overrides.put("quarkus.http.test-port", "0");
     overrides.put("whence.data", directory.resolve("data").toString());

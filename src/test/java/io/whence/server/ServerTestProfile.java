@@ -16,6 +16,9 @@ public class ServerTestProfile implements QuarkusTestProfile {
   @Override
   public Map<String, String> getConfigOverrides() {
     return Map.of(
+        // Test properties such as whence.seed are not settings.
+        "smallrye.config.mapping.validate-unknown",
+        "false",
         "whence.grpc.port",
         "0",
         "quarkus.http.test-port",
