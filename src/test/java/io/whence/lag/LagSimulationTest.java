@@ -90,7 +90,7 @@ class LagSimulationTest {
     for (int i = 0; i < 20; i++) {
       simulate(first + i, 12, 2);
     }
-    assertMissRatesAtMost(0.02, 0.02, 0.02);
+    assertMissRatesAtMost(0.01, 0.01, 0.02);
   }
 
   private void simulate(long seed, int hours, int defaultVariants) throws IOException {
