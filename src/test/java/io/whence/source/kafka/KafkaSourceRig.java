@@ -1,7 +1,5 @@
 package io.whence.source.kafka;
 
-import io.whence.decode.EventTimeSetting;
-import io.whence.decode.EventTimeSpec;
 import io.whence.kafka.client.ScriptedCluster;
 import io.whence.kafka.protocol.fetch.FetchEvents;
 import io.whence.kafka.protocol.fetch.FetchLimits;
@@ -82,25 +80,6 @@ public final class KafkaSourceRig implements AutoCloseable {
       throws IOException {
     return new KafkaSourceRig(
         options.resources().scheduler(), KafkaSource.open("cluster", options, membership));
-  }
-
-  /** Indexes the matching topics by an event time that needs no registry. */
-  public static KafkaSourceRig byEventTime(
-      Path directory, String bootstrapServers, String topics, String spec) throws IOException {
-    KafkaOptions options =
-        options(
-            directory,
-            Map.of("bootstrap.servers", bootstrapServers),
-            new StartPoint.Earliest(),
-            topics,
-            Duration.ofMillis(500),
-            IndexLimits.DEFAULT,
-            KafkaEvents.NOOP);
-    EventTimeSetting setting = new EventTimeSetting(EventTimeSpec.parse(spec), Map.of());
-    Optional<EventTimeIndex> index = Optional.of(new EventTimeIndex(setting, Optional.empty()));
-    return new KafkaSourceRig(
-        options.resources().scheduler(),
-        KafkaSource.open("cluster", options, Optional.empty(), index));
   }
 
   /** Opens the source as one node of a Whence cluster. */
