@@ -88,7 +88,7 @@ public final class Client implements AutoCloseable {
   }
 
   static Client open(String server, Duration timeout, OkHttpChannelBuilder builder) {
-    ReconnectingChannel channel = new ReconnectingChannel(builder);
+    ReconnectingChannel channel = new ReconnectingChannel(builder, timeout);
     return new Client(server, timeout, channel, channel::close);
   }
 

@@ -9,25 +9,27 @@ import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
-import java.util.Objects;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Connects before a call starts, and tries once more if that fails. grpc-okhttp abandons a
  * connection whose threads take more than a second to start, which happens on a busy machine. The
- * call itself is never repeated. {@link #newCall} blocks, so every call needs a deadline.
- * Thread-safe.
+ * call itself is never repeated. {@link #newCall} blocks for at most half of the timeout, and
+ * leaves a slower connection to the call, which reports its own deadline. Thread-safe.
  */
 final class ReconnectingChannel extends Channel {
   private final ManagedChannelBuilder<?> builder;
+  private final Duration timeout;
   private volatile ManagedChannel current;
 
   @GuardedBy("this")
   private boolean closed;
 
-  ReconnectingChannel(ManagedChannelBuilder<?> builder) {
+  ReconnectingChannel(ManagedChannelBuilder<?> builder, Duration timeout) {
     this.builder = builder;
+    this.timeout = timeout;
     current = builder.build();
   }
 
@@ -38,7 +40,11 @@ final class ReconnectingChannel extends Channel {
 
   @Override
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-    Deadline deadline = Objects.requireNonNull(options.getDeadline(), "the call has no deadline");
+    long nanos = timeout.toNanos();
+    if (options.getDeadline() != null) {
+      nanos = Math.min(nanos, options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS));
+    }
+    Deadline deadline = Deadline.after(nanos / 2, TimeUnit.NANOSECONDS);
     ManagedChannel channel = current;
     awaitChange(channel, ConnectivityState.IDLE, deadline);
     awaitChange(channel, ConnectivityState.CONNECTING, deadline);

@@ -15,6 +15,7 @@ import io.whence.cli.output.CallFailedException;
 import io.whence.testkit.FreePorts;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
+import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -127,6 +129,23 @@ class ReconnectingChannelTest extends CommandFixture {
     try (ServerSocket silent = silentServer();
         Client client = Client.open("127.0.0.1:" + silent.getLocalPort(), Duration.ofMillis(200))) {
       assertThat(appendFailure(client).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    }
+  }
+
+  /** A replay sends Append with a long deadline, and then checks the server's health. */
+  @Test
+  void connectionThatNeverOpens_doesNotBlockAnAsynchronousCallUntilItsDeadline()
+      throws IOException {
+    try (ServerSocket silent = silentServer();
+        Client client = Client.open("127.0.0.1:" + silent.getLocalPort(), Duration.ofMillis(200))) {
+      Future<AppendResponse> response =
+          client.log(
+              log ->
+                  LogServiceGrpc.newFutureStub(log.getChannel())
+                      .withDeadlineAfter(Duration.ofHours(1))
+                      .append(APPEND));
+
+      assertThat(response).isNotDone();
     }
   }
 
