@@ -94,7 +94,7 @@ public class CallMetrics implements CallListener {
   private final Map<String, Counter> commits = new ConcurrentHashMap<>();
   private final Map<String, Counter> appends = new ConcurrentHashMap<>();
 
-  CallMetrics(MeterRegistry registry) {
+  public CallMetrics(MeterRegistry registry) {
     this.registry = registry;
     // Register the meters now. Otherwise, Prometheus alerts that use increase() would miss the
     // first event.

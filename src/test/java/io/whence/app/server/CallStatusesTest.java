@@ -8,23 +8,17 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.quarkus.test.junit.QuarkusTest;
-import io.quarkus.test.junit.TestProfile;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whence.ops.CallMetrics;
-import io.whence.server.ServerTestProfile;
-import jakarta.inject.Inject;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-@QuarkusTest
-@TestProfile(ServerTestProfile.class)
 class CallStatusesTest {
-  @Inject CallMetrics metrics;
-  @Inject MeterRegistry registry;
+  private final MeterRegistry registry = new SimpleMeterRegistry();
+  private final CallMetrics metrics = new CallMetrics(registry);
 
   @Test
   void clientCancelsAtItsDeadline_callIsCountedAsDeadlineExceeded() {
-    long before = expiredReads();
     Metadata headers = new Metadata();
     headers.put(GrpcTimeout.HEADER, "50m");
     ServerStreamTracer tracer =
@@ -33,7 +27,7 @@ class CallStatusesTest {
 
     tracer.streamClosed(Status.CANCELLED);
 
-    assertThat(expiredReads()).isEqualTo(before + 1);
+    assertThat(expiredReads()).isOne();
   }
 
   private long expiredReads() {
