@@ -3,8 +3,11 @@ package io.whence.testkit;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +29,14 @@ public final class Release {
       return Path.of(existing).toAbsolutePath();
     }
     Path home = Build.cache().resolve("releases").resolve(PREVIOUS);
-    if (!Files.exists(home.resolve(JAR))) {
-      build(PREVIOUS, home);
+    // Other checkouts share the cache.
+    Path lockFile = Files.createDirectories(home.getParent()).resolve("lock");
+    try (FileChannel channel =
+            FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock lock = channel.lock()) {
+      if (lock.isValid() && !Files.exists(home.resolve(JAR))) {
+        build(PREVIOUS, home);
+      }
     }
     return home.resolve(JAR);
   }

@@ -21,7 +21,15 @@ import org.apache.kafka.clients.admin.TransactionState;
 public final class SharedBroker {
   private static final Deque<KafkaBroker> IDLE = new ArrayDeque<>();
 
+  static {
+    Runtime.getRuntime().addShutdownHook(new Thread(SharedBroker::destroyIdle));
+  }
+
   private SharedBroker() {}
+
+  private static synchronized void destroyIdle() {
+    IDLE.forEach(KafkaBroker::destroy);
+  }
 
   /** Returns a broker, which {@link KafkaBroker#close} hands back. */
   public static synchronized KafkaBroker borrow() {
