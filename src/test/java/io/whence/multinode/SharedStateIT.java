@@ -55,10 +55,11 @@ class SharedStateIT {
             .until(
                 () -> node.call("ListNodes", "source: 'kafka'").matches("(.*STATE_SERVING){2}.*"));
       }
+      awaitForwarding(admin, first, second);
       for (int i = 1; i <= 3; i++) {
         (i == 2 ? second : first).ok("CommitOffset", COMMIT.formatted(i));
       }
-      awaitForwarding(admin, first, second);
+      assertThat(producerEpoch(admin, "whence-kafka-g")).isZero();
       String apply = first.plan("group: 'g' target {earliest {}}");
 
       nodes.get(0).process().kill();
