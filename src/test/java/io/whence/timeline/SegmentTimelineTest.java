@@ -188,11 +188,12 @@ class SegmentTimelineTest {
     TestRecord max =
         records.stream().filter(r -> r.ms() >= 0 && r.ms() == largest).findFirst().orElse(null);
     assertHit(timeline.firstWithMaxTimestamp(hit), hit, max);
+    TestRecord[] array = records.toArray(TestRecord[]::new); // Much faster to scan without C2.
     for (int i = 0; i < 40; i++) {
-      checkTime(timeline, records, time(records, random));
+      checkTime(timeline, array, time(records, random));
     }
-    checkTime(timeline, records, Long.MAX_VALUE);
-    checkTime(timeline, records, 0);
+    checkTime(timeline, array, Long.MAX_VALUE);
+    checkTime(timeline, array, 0);
     checkCounts(timeline, records, random);
   }
 
@@ -256,20 +257,20 @@ class SegmentTimelineTest {
     return Math.max(0, near);
   }
 
-  private static void checkTime(SegmentTimeline timeline, List<TestRecord> records, long ms) {
+  private static void checkTime(SegmentTimeline timeline, TestRecord[] records, long ms) {
     TimelineHit hit = new TimelineHit();
     TimelineHit next = new TimelineHit();
     TestRecord first = null;
     TestRecord last = null;
     TestRecord afterLast = null;
-    for (int i = 0; i < records.size(); i++) {
-      TestRecord record = records.get(i);
+    for (int i = 0; i < records.length; i++) {
+      TestRecord record = records[i];
       if (first == null && record.ms() >= ms) {
         first = record;
       }
       if (record.ms() >= 0 && record.ms() <= ms) {
         last = record;
-        afterLast = i + 1 < records.size() ? records.get(i + 1) : null;
+        afterLast = i + 1 < records.length ? records[i + 1] : null;
       }
     }
     assertHit(timeline.firstAtOrAfter(ms, hit), hit, first);
