@@ -33,6 +33,8 @@ export async function lagTests(t, server, browser, stack) {
   async function listedStatus(name) {
     await open({ view: 'groups', q: `${name}-${id}` });
     await click('Refresh');
+    // The count appears once every source has responded. Until then, a row's element can pass to another source.
+    await sees(/^(≥ )?\d+ groups?$/);
     const row = page.getByRole('row').filter({ has: page.getByRole('cell', { name: 'live', exact: true }) });
     return row.locator('td:nth-child(2) .badge').evaluate((badge) => `${badge.textContent}: ${badge.classList[1]}`);
   }
