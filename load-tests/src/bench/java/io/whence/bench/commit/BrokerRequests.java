@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
  * latency is a lower bound for a commit with the same guarantees. Not thread-safe.
  */
 final class BrokerRequests implements Session, Caller {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final String group;
   private final List<TopicPartition> partitions;
@@ -48,13 +48,16 @@ final class BrokerRequests implements Session, Caller {
     try (Admin admin = broker.admin()) {
       leader = admin.describeCluster().nodes().get().iterator().next();
     }
-    Map<String, Object> settings =
-        Map.of("bootstrap.servers", broker.bootstrapServers(), "transaction.timeout.ms", 60_000);
-    client = new ProtocolClient(new ClientFactory(settings), settings, TIMEOUT);
-
+    client = connect(broker);
     requests = new OffsetRequests(client);
     producer = new GroupProducer(client, group, group);
     producer.init(Deadline.in(TIMEOUT));
+  }
+
+  static ProtocolClient connect(KafkaBroker broker) {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", broker.bootstrapServers(), "transaction.timeout.ms", 60_000);
+    return new ProtocolClient(new ClientFactory(settings), settings, TIMEOUT);
   }
 
   @Override

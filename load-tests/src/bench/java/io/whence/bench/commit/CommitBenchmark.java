@@ -40,6 +40,9 @@ final class CommitBenchmark implements Callable<Integer> {
   @Option(names = "--quick")
   private boolean quick;
 
+  @Option(names = "--scaling")
+  private boolean scalingOnly;
+
   @Option(names = "--json")
   private Path json = Path.of("");
 
@@ -86,8 +89,10 @@ final class CommitBenchmark implements Callable<Integer> {
     try (KafkaBroker broker = KafkaBroker.start(KAFKA_SETTINGS, Machine.SERVER_OPTIONS)) {
       KafkaPeer kafka = KafkaPeer.on(broker, Workloads.BULK.partitions());
       Workloads workloads = new Workloads(kafka, rounds, seconds, quick);
-      workloads.measureKafkaSource(directory.resolve("whence-source"));
-      workloads.measureEmbedded(directory.resolve("whence-data"));
+      workloads.measureKafkaSource(directory.resolve("whence-source"), scalingOnly);
+      if (!scalingOnly) {
+        workloads.measureEmbedded(directory.resolve("whence-data"));
+      }
       return workloads.rows();
     } finally {
       Directories.delete(directory);

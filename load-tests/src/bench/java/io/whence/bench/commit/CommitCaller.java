@@ -19,11 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Commits increasing offsets for the same partitions. Thread safety: single-writer. */
+/** Commits increasing offsets for the same groups and partitions. Thread safety: single-writer. */
 final class CommitCaller implements Caller {
   private final GroupOffsetsServiceBlockingStub stub;
-  private final String group;
-  private final List<TopicPartition> partitions;
+  private final Map<String, List<TopicPartition>> groups;
   private final long endOffset;
   private final boolean allowRewind;
   private CommitOffsetRequest request = CommitOffsetRequest.getDefaultInstance();
@@ -33,14 +32,9 @@ final class CommitCaller implements Caller {
 
   /** At {@code endOffset}, the caller repeats that offset, which costs the same write. */
   CommitCaller(
-      Channel channel,
-      String group,
-      List<TopicPartition> partitions,
-      long endOffset,
-      boolean guarded) {
+      Channel channel, Map<String, List<TopicPartition>> groups, long endOffset, boolean guarded) {
     stub = GroupOffsetsServiceGrpc.newBlockingStub(channel);
-    this.group = group;
-    this.partitions = List.copyOf(partitions);
+    this.groups = groups;
     this.endOffset = endOffset;
     allowRewind = !guarded;
   }
@@ -49,14 +43,17 @@ final class CommitCaller implements Caller {
   public void prepare() {
     repeated = offset == endOffset;
     offset += repeated ? 0 : 1;
-    CommitOffsetRequest.Builder next = CommitOffsetRequest.newBuilder().setGroup(group);
-    for (TopicPartition partition : partitions) {
-      next.addEntries(
-          CommitEntry.newBuilder()
-              .setTopic(partition.topic())
-              .setPartition(partition.partition())
-              .setNextOffset(offset)
-              .setAllowRewind(allowRewind));
+    CommitOffsetRequest.Builder next = CommitOffsetRequest.newBuilder();
+    for (var group : groups.entrySet()) {
+      for (TopicPartition partition : group.getValue()) {
+        next.addEntries(
+            CommitEntry.newBuilder()
+                .setGroup(group.getKey())
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setNextOffset(offset)
+                .setAllowRewind(allowRewind));
+      }
     }
     request = next.build();
   }
@@ -74,7 +71,7 @@ final class CommitCaller implements Caller {
   public void check() {
     // A warning indicates a fallback to commits without a transaction.
     require(response.getWarningsCount() == 0, response);
-    require(response.getResultsCount() == partitions.size(), response);
+    require(response.getResultsCount() == request.getEntriesCount(), response);
     for (CommitResult result : response.getResultsList()) {
       require(
           result.getOutcome()
@@ -87,8 +84,12 @@ final class CommitCaller implements Caller {
 
   /** Fetches the committed offsets and compares them with the last commit. */
   void verify() {
+    groups.forEach(this::verify);
+  }
+
+  private void verify(String group, List<TopicPartition> partitions) {
     GroupQuery.Builder query = GroupQuery.newBuilder().setGroup(group);
-    byTopic().values().forEach(query::addTopics);
+    byTopic(partitions).values().forEach(query::addTopics);
     List<OffsetResult> actual =
         stub()
             .fetchOffset(FetchOffsetRequest.newBuilder().addQueries(query).build())
@@ -103,7 +104,7 @@ final class CommitCaller implements Caller {
     }
   }
 
-  private Map<String, TopicPartitions.Builder> byTopic() {
+  private static Map<String, TopicPartitions.Builder> byTopic(List<TopicPartition> partitions) {
     Map<String, TopicPartitions.Builder> topics = new LinkedHashMap<>();
     for (TopicPartition partition : partitions) {
       topics
@@ -116,7 +117,7 @@ final class CommitCaller implements Caller {
   private void require(boolean condition, Object actual) {
     if (!condition) {
       throw new IllegalStateException(
-          "group " + group + ", offset " + offset + " was sent; response: " + actual);
+          "groups " + groups.keySet() + ", offset " + offset + " was sent; response: " + actual);
     }
   }
 }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Whence and Kafka's own unguarded commitSync, measured in interleaved rounds. */
+/** Whence and Kafka's own unguarded commits, measured in interleaved rounds. */
 record Comparison(String workload, Sample whence, Sample kafka) {
   static List<String> table(List<Comparison> rows) {
     List<String> lines =

@@ -20,6 +20,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
@@ -33,6 +34,7 @@ final class Workloads {
   static final Cell BULK = new Cell(1000, 16);
 
   private static final String BASELINE = "Kafka";
+  private static final int CALLERS = 32;
   private static final int EMBEDDED_RECORDS = 5_000;
 
   private final KafkaPeer kafka;
@@ -53,7 +55,7 @@ final class Workloads {
     return rows;
   }
 
-  void measureKafkaSource(Path directory) throws Exception {
+  void measureKafkaSource(Path directory, boolean scalingOnly) throws Exception {
     prepareTransactions();
     try (TopicTraffic traffic = new TopicTraffic(kafka.broker());
         WhenceServer server =
@@ -63,26 +65,46 @@ final class Workloads {
                 "whence.kafka.prod.request-timeout=25s",
                 "whence.kafka.prod.bootstrap=" + kafka.broker().bootstrapServers())) {
       int port = server.port();
-      int rotatingGroupCount = quick ? 20 : 1000;
-      Map<String, Session> concurrent = new LinkedHashMap<>();
-      concurrent.put("guarded, 16 callers, one group each", session(port, 16, false, 1, true));
-      concurrent.put("guarded, 16 callers, one shared group", session(port, 16, true, 1, true));
-      Map<String, Session> single = singleCaller(port, "");
-      single.put(
-          "guarded, rotating over " + rotatingGroupCount + " groups",
-          session(port, 1, false, rotatingGroupCount, true));
-      single.put(
-          "guarded: its broker requests alone",
-          new BrokerRequests(kafka.broker(), "direct-guarded", 1, true));
-      single.put(
-          "unguarded: its broker requests alone",
-          new BrokerRequests(kafka.broker(), "direct-unguarded", 1, false));
-      compare(new Cell(1, 1), single, 12);
-      compare(new Cell(BULK.partitions(), 1), batched(port), 12);
-      compare(new Cell(1, 16), concurrent, 2);
-      traffic.start();
-      compare(new Cell(1, 1), singleCaller(port, ", live traffic"), 4);
+      measureScaling(port);
+      if (!scalingOnly) {
+        int count = quick ? 20 : 1000;
+        Session rotating = session(port, 1, false, count, true);
+        compare(new Cell(1, 1), Map.of("guarded, rotating over " + count + " groups", rotating), 2);
+        compare(new Cell(BULK.partitions(), 1), batched(port), 12);
+        Session shared = session(port, 16, true, 1, true);
+        compare(new Cell(1, 16), Map.of("guarded, 16 callers, one shared group", shared), 2);
+        traffic.start();
+        compare(
+            new Cell(1, 1),
+            bothModes(", live traffic", guarded -> session(port, 1, false, 1, guarded)),
+            4);
+      }
     }
+  }
+
+  /** The concurrent callers run first, because one caller takes minutes to warm up the JVMs. */
+  private void measureScaling(int port) throws Exception {
+    compare(
+        new Cell(1, CALLERS),
+        bothModes(
+            ", " + CALLERS + " callers, one group each",
+            guarded -> session(port, CALLERS, false, 1, guarded)),
+        50);
+    int count = quick ? 20 : 500;
+    compare(
+        new BareCommits(kafka.broker(), count, CALLERS),
+        bothModes(
+            ", one request for " + count + " groups",
+            guarded -> multiGroupSession(port, count, guarded)),
+        12);
+    Map<String, Session> single = bothModes("", guarded -> session(port, 1, false, 1, guarded));
+    single.put(
+        "guarded: its broker requests alone",
+        new BrokerRequests(kafka.broker(), "direct-guarded", 1, true));
+    single.put(
+        "unguarded: its broker requests alone",
+        new BrokerRequests(kafka.broker(), "direct-unguarded", 1, false));
+    compare(new Cell(1, 1), single, 12);
   }
 
   void measureEmbedded(Path directory) throws Exception {
@@ -122,7 +144,7 @@ final class Workloads {
     List<Rotation> rotations = new ArrayList<>();
     for (int i = 0; i < callers; i++) {
       CommitCaller caller =
-          new CommitCaller(channels.of(i), "bulk-" + i, partitions, endOffset, true);
+          new CommitCaller(channels.of(i), Map.of("bulk-" + i, partitions), endOffset, true);
       rotations.add(new Rotation(new ArrayDeque<>(List.of(caller))));
     }
     return new SourceSession(channels, rotations);
@@ -137,18 +159,34 @@ final class Workloads {
     return sessions;
   }
 
-  private Map<String, Session> singleCaller(int port, String suffix) {
+  /** One caller commits a different partition for each group. */
+  private Session multiGroupSession(int port, int groupCount, boolean guarded) {
+    Channels channels = Channels.open(port, 1);
+    Map<String, List<TopicPartition>> partitions = new LinkedHashMap<>();
+    for (int i = 0; i < groupCount; i++) {
+      partitions.put("source-" + groups++, List.of(new TopicPartition(KafkaPeer.TOPIC, i)));
+    }
+    var caller = new CommitCaller(channels.of(0), partitions, TopicTraffic.MIN_RECORDS, guarded);
+    return new SourceSession(channels, List.of(new Rotation(new ArrayDeque<>(List.of(caller)))));
+  }
+
+  private static Map<String, Session> bothModes(String suffix, Function<Boolean, Session> open) {
     Map<String, Session> sessions = new LinkedHashMap<>();
-    sessions.put("guarded" + suffix, session(port, 1, false, 1, true));
-    sessions.put("unguarded" + suffix, session(port, 1, false, 1, false));
+    sessions.put("guarded" + suffix, open.apply(true));
+    sessions.put("unguarded" + suffix, open.apply(false));
     return sessions;
   }
 
   private void compare(Cell cell, Map<String, Session> whence, int warmUpRounds) throws Exception {
+    compare(kafka.open(cell), whence, warmUpRounds);
+  }
+
+  private void compare(Session baseline, Map<String, Session> whence, int warmUpRounds)
+      throws Exception {
     Machine.progress(String.join("; ", whence.keySet()));
     Map<String, Session> sessions = new LinkedHashMap<>(whence);
     try {
-      sessions.put(BASELINE, kafka.open(cell));
+      sessions.put(BASELINE, baseline);
       Map<String, Sample> samples =
           new Rounds(rounds, roundNanos * (quick ? 1 : warmUpRounds))
               .measure(sessions, name -> roundNanos);
@@ -171,8 +209,9 @@ final class Workloads {
         CommitCaller caller =
             new CommitCaller(
                 channels.of(i),
-                sharedGroup ? "shared" : "source-" + groups++,
-                List.of(new TopicPartition(KafkaPeer.TOPIC, i)),
+                Map.of(
+                    sharedGroup ? "shared" : "source-" + groups++,
+                    List.of(new TopicPartition(KafkaPeer.TOPIC, i % TopicTraffic.PARTITIONS))),
                 TopicTraffic.RECORDS,
                 guarded);
         caller.prepare();
