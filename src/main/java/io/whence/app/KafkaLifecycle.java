@@ -158,7 +158,10 @@ final class KafkaLifecycle implements SourceLifecycle {
                         name, cluster, clusterOptions.orElseThrow().replicationFactor()));
     KafkaGroupOffsets offsets =
         KafkaGroupOffsets.open(
-            groupOptions(clientConfig), openedSource.clients(), sharingOptions(openedSource));
+            groupOptions(clientConfig),
+            openedSource.clients(),
+            resources.threads(),
+            sharingOptions(openedSource));
     groups = offsets;
     lagPoller = config.lagInterval().isZero() ? null : lagPoller(openedSource, offsets);
     return openedSource;

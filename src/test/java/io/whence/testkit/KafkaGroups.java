@@ -11,6 +11,6 @@ public final class KafkaGroups {
 
   public static KafkaGroupOffsets open(KafkaGroupOptions options) {
     return KafkaGroupOffsets.open(
-        options, new ClientFactory(options.clientConfig()), Optional.empty());
+        options, new ClientFactory(options.clientConfig()), Thread::new, Optional.empty());
   }
 }

@@ -101,6 +101,7 @@ final class LocalKafka implements LocalSource {
                     KafkaGroupOptions.defaultTransactionPrefix(name),
                     new KafkaGroupOptions.RequestCacheLimits(UNLIMITED, MAX_REQUEST_IDS)),
                 opened.clients(),
+                threads,
                 Optional.empty());
       }
 

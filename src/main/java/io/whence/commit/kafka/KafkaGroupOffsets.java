@@ -28,6 +28,7 @@ import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.kafka.protocol.commit.ProtocolClient;
+import io.whence.kafka.protocol.commit.SharedReads;
 import io.whence.model.Cancellation;
 import io.whence.model.KafkaWait;
 import io.whence.model.TopicPartition;
@@ -42,6 +43,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
@@ -79,6 +81,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final WriteGate gate;
   private final GroupDirectory directory;
   private final ProtocolClient client;
+  private final SharedReads reads;
   private final Optional<StateTopic> state;
   private final Optional<CommitForwarder> forwarder;
   private final TransactionSupport transactions;
@@ -89,6 +92,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private KafkaGroupOffsets(
       KafkaGroupOptions options,
       ClientFactory clients,
+      ThreadFactory threads,
       ReconnectingAdmin readAdmin,
       ReconnectingAdmin commitAdmin,
       Optional<SharingOptions> cluster) {
@@ -104,7 +108,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
             readAdmin,
             failures,
             new OffsetsTopicLeaderCheck(readAdmin, failures, options.source()));
-    OffsetRequests requests = new OffsetRequests(client);
+    reads = new SharedReads(client, threads);
     var quota = new RequestQuota(client, options.executor());
     retries = new CoordinatorRetries(options.retries(), quota);
     Optional<String> stateTopic = cluster.map(sharing -> sharing.cluster().stateTopic());
@@ -116,15 +120,14 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     GuardedCommitContext guarded =
         new GuardedCommitContext(
             options.source(),
-            new OffsetReads(commitAdmin, requests),
+            new OffsetReads(commitAdmin, reads),
             new GroupProducers(client, options.transactionPrefix()),
             new GroupMembers(readAdmin),
             failures,
             options.clock(),
             state.map(topic -> resultStore(topic, options, cluster.orElseThrow())));
-    commits =
-        new CommitExecutor(
-            requests, new TopicChecks(commitAdmin, requests, failures), guarded, transactions);
+    var checks = new TopicChecks(commitAdmin, reads, failures);
+    commits = new CommitExecutor(new OffsetRequests(client), checks, guarded, transactions);
     deletion = new GroupDeletion(commitAdmin, guarded);
     history = new OffsetsHistory(readAdmin, clients, options, failures);
   }
@@ -133,18 +136,22 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    * Creates the clients without waiting for the brokers.
    *
    * @param clients the source's client factory, which caches the broker addresses
+   * @param threads creates the I/O thread for reads that groups share
    * @param cluster the settings for sharing state with other Whence nodes; empty for a standalone
    *     server
    * @throws IllegalArgumentException if a client setting is invalid
    */
   public static KafkaGroupOffsets open(
-      KafkaGroupOptions options, ClientFactory clients, Optional<SharingOptions> cluster) {
+      KafkaGroupOptions options,
+      ClientFactory clients,
+      ThreadFactory threads,
+      Optional<SharingOptions> cluster) {
     List<ReconnectingAdmin> admins = new ArrayList<>();
     try {
       admins.add(admin(options, clients, "groups"));
       admins.add(admin(options, clients, "commits"));
       KafkaGroupOffsets offsets =
-          new KafkaGroupOffsets(options, clients, admins.get(0), admins.get(1), cluster);
+          new KafkaGroupOffsets(options, clients, threads, admins.get(0), admins.get(1), cluster);
       offsets.state.ifPresent(StateTopic::start);
       return offsets;
 
@@ -449,6 +456,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     readiness.close();
     state.ifPresent(StateTopic::close);
     client.close();
+    reads.close();
     commitAdmin.close();
     readAdmin.close();
   }

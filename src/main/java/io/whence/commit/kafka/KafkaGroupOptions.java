@@ -27,7 +27,7 @@ public record KafkaGroupOptions(
     String transactionPrefix,
     RequestCacheLimits requestCacheLimits) {
   /** Half of them are reserved for groups whose brokers are known to respond. */
-  public static final int EXECUTOR_THREADS = 32;
+  public static final int EXECUTOR_THREADS = 64;
 
   /**
    * The limits of the cache that stores commit results by request ID, so that retried requests can

@@ -6,7 +6,7 @@ import io.whence.commit.GroupState;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.Backoff;
-import io.whence.kafka.protocol.commit.OffsetRequests;
+import io.whence.kafka.protocol.commit.SharedReads;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.source.BrokerWait;
@@ -42,9 +42,9 @@ final class OffsetReads {
       new GroupState(GroupState.SIMPLE.kind(), -1, -1);
 
   private final ReconnectingAdmin admin;
-  private final OffsetRequests requests;
+  private final SharedReads requests;
 
-  OffsetReads(ReconnectingAdmin admin, OffsetRequests requests) {
+  OffsetReads(ReconnectingAdmin admin, SharedReads requests) {
     this.admin = admin;
     this.requests = requests;
   }

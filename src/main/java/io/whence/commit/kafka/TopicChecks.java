@@ -13,6 +13,7 @@ import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicIds;
 import io.whence.kafka.protocol.commit.OffsetRequests;
+import io.whence.kafka.protocol.commit.SharedReads;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.TopicId;
@@ -57,7 +58,7 @@ final class TopicChecks {
   private static final int MAX_CACHED_TOPICS = 2_000;
 
   private final ReconnectingAdmin admin;
-  private final OffsetRequests requests;
+  private final SharedReads requests;
   private final GroupFailures failures;
   private final Cache<String, TopicDescription> cache =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED_TOPICS).build();
@@ -73,7 +74,7 @@ final class TopicChecks {
    */
   record TopicCheckResult(List<EntryPrecheck> prechecks, Optional<Group> committed) {}
 
-  TopicChecks(ReconnectingAdmin admin, OffsetRequests requests, GroupFailures failures) {
+  TopicChecks(ReconnectingAdmin admin, SharedReads requests, GroupFailures failures) {
     this.admin = admin;
     this.requests = requests;
     this.failures = failures;

@@ -129,6 +129,12 @@ public final class LeaderRouter {
     return !busyBrokers.contains(broker) && client.ready(broker);
   }
 
+  /** Like {@link #isReady}, but allows requests to be in flight. */
+  public boolean canPipeline(Node broker) {
+    client.throwIfLoginRejected(broker);
+    return client.ready(broker);
+  }
+
   /** Requests new metadata, which Kafka's client fetches after its retry backoff. */
   public void refreshMetadata() {
     metadata().requestUpdate(false);

@@ -57,16 +57,21 @@ final class GroupBroker implements AutoCloseable {
 
   final KafkaBroker broker;
   final Admin admin;
-  private final ExecutorService workers = Executors.newFixedThreadPool(6);
+  private final ExecutorService workers;
   private final List<AutoCloseable> opened = new ArrayList<>();
 
-  private GroupBroker(KafkaBroker broker) {
+  private GroupBroker(KafkaBroker broker, int threads) {
+    workers = Executors.newFixedThreadPool(threads);
     this.broker = broker;
     admin = broker.admin();
   }
 
   static GroupBroker start(Map<String, String> overrides) {
-    GroupBroker cluster = new GroupBroker(KafkaBroker.start(overrides));
+    return start(overrides, 6);
+  }
+
+  static GroupBroker start(Map<String, String> overrides, int threads) {
+    GroupBroker cluster = new GroupBroker(KafkaBroker.start(overrides), threads);
     cluster.enableFeatures();
     KafkaCoordinators.await(cluster.admin);
     cluster.createTopic(Writes.TOPIC);
@@ -203,6 +208,7 @@ final class GroupBroker implements AutoCloseable {
                 transactionPrefix,
                 new KafkaGroupOptions.RequestCacheLimits(Duration.ofMinutes(10), 100)),
             new ClientFactory(settings),
+            Thread::new,
             sharing);
     opened.add(offsets);
     return offsets;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -65,7 +66,7 @@ public final class OffsetRequests {
       String group, List<TopicPartition> partitions, boolean stable, Deadline deadline) {
     return client.read(
         Route.group(group),
-        offsetFetch(group, partitions, stable),
+        offsetFetch(Map.of(group, partitions), stable),
         deadline,
         response -> committed(group, response));
   }
@@ -85,7 +86,7 @@ public final class OffsetRequests {
       calls.add(
           new BrokerSession.Call(
               client.locate(Route.group(group), attemptDeadline).node(),
-              offsetFetch(group, partitions, true)));
+              offsetFetch(Map.of(group, partitions), true)));
       leaders.forEach(
           (leader, leaderPartitions) -> {
             calls.add(
@@ -185,8 +186,15 @@ public final class OffsetRequests {
     }
   }
 
-  private static OffsetFetchRequest.Builder offsetFetch(
-      String group, List<TopicPartition> partitions, boolean stable) {
+  static OffsetFetchRequest.Builder offsetFetch(
+      Map<String, List<TopicPartition>> groups, boolean stable) {
+    var request = new OffsetFetchRequestData().setRequireStable(stable);
+    groups.forEach((group, partitions) -> request.groups().add(requestedGroup(group, partitions)));
+    return OffsetFetchRequest.Builder.forTopicNames(request, false);
+  }
+
+  private static OffsetFetchRequestGroup requestedGroup(
+      String group, List<TopicPartition> partitions) {
     Map<String, OffsetFetchRequestTopics> topics = new HashMap<>();
     for (TopicPartition partition : partitions) {
       topics
@@ -194,14 +202,10 @@ public final class OffsetRequests {
           .partitionIndexes()
           .add(partition.partition());
     }
-    var requested =
-        new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.copyOf(topics.values()));
-    return OffsetFetchRequest.Builder.forTopicNames(
-        new OffsetFetchRequestData().setRequireStable(stable).setGroups(List.of(requested)), false);
+    return new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.copyOf(topics.values()));
   }
 
-  private static Map<TopicPartition, OffsetAndMetadata> committed(
-      String group, AbstractResponse response) {
+  static Map<TopicPartition, OffsetAndMetadata> committed(String group, AbstractResponse response) {
     var fetched = ((OffsetFetchResponse) response).group(group);
     Errors.forCode(fetched.errorCode()).maybeThrow();
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
@@ -236,12 +240,21 @@ public final class OffsetRequests {
   }
 
   static Map<TopicPartition, Long> parseListOffsets(AbstractResponse response) {
+    return parseListOffsets(response, Errors::maybeThrow);
+  }
+
+  /** Omits the partitions that have an error. */
+  static Map<TopicPartition, Long> parseListOffsets(
+      AbstractResponse response, Consumer<Errors> onError) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (var topic : ((ListOffsetsResponse) response).topics()) {
       for (var partition : topic.partitions()) {
-        Errors.forCode(partition.errorCode()).maybeThrow();
-        offsets.put(
-            new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
+        if (partition.errorCode() == Errors.NONE.code()) {
+          offsets.put(
+              new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
+        } else {
+          onError.accept(Errors.forCode(partition.errorCode()));
+        }
       }
     }
     return offsets;

@@ -8,12 +8,14 @@ import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.Connector;
+import io.whence.kafka.client.NetworkLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -78,6 +80,20 @@ public final class ProtocolClient implements AutoCloseable {
   public Optional<KafkaFault> throttling(String group) {
     return Optional.ofNullable(lastRoutes.getIfPresent(Route.group(group)))
         .flatMap(coordinator -> clients.requestThrottling(coordinator.node()));
+  }
+
+  /** Creates a loop with this client's settings and login backoff. */
+  NetworkLoop<GroupRead> newReadLoop(ThreadFactory threads) {
+    return new NetworkLoop<>(
+        connector,
+        attemptTimeout,
+        threads,
+        SharedReadSession::new,
+        (read, fault) -> read.fallBack());
+  }
+
+  Optional<Endpoint> cached(Route route) {
+    return Optional.ofNullable(routes.getIfPresent(route));
   }
 
   int transactionTimeoutMs() {
