@@ -45,13 +45,17 @@ final class BrokerRequests implements Session, Caller {
         IntStream.range(0, partitionCount)
             .mapToObj(i -> new TopicPartition(KafkaPeer.TOPIC, i))
             .toList();
-    try (Admin admin = broker.admin()) {
-      leader = admin.describeCluster().nodes().get().iterator().next();
-    }
+    leader = node(broker);
     client = connect(broker);
     requests = new OffsetRequests(client);
     producer = new GroupProducer(client, group, group);
     producer.init(Deadline.in(TIMEOUT));
+  }
+
+  static Node node(KafkaBroker broker) throws ExecutionException, InterruptedException {
+    try (Admin admin = broker.admin()) {
+      return admin.describeCluster().nodes().get().iterator().next();
+    }
   }
 
   static ProtocolClient connect(KafkaBroker broker) {

@@ -20,7 +20,7 @@ record Comparison(String workload, Sample whence, Sample kafka) {
   private String line() {
     return String.format(
         Locale.ROOT,
-        "| %s | %.3f | %.3f | %,.0f | %.3f | %,.0f | %.2f | %.2f |",
+        "| %s | %.3f | %.3f | %,.1f | %.3f | %,.1f | %.2f | %.2f |",
         workload,
         whence.p50Ms(),
         whence.p99Ms(),

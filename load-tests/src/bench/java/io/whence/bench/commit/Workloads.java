@@ -2,6 +2,7 @@ package io.whence.bench.commit;
 
 import io.whence.bench.Caller;
 import io.whence.bench.Channels;
+import io.whence.bench.Load;
 import io.whence.bench.Machine;
 import io.whence.bench.Rounds;
 import io.whence.bench.Sample;
@@ -16,6 +17,7 @@ import io.whence.testkit.KafkaCoordinators;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +37,7 @@ final class Workloads {
 
   private static final String BASELINE = "Kafka";
   private static final int CALLERS = 32;
+  private static final int WARM_UP_PASSES = 9;
   private static final int EMBEDDED_RECORDS = 5_000;
 
   private final KafkaPeer kafka;
@@ -82,21 +85,16 @@ final class Workloads {
     }
   }
 
-  /** The concurrent callers run first, because one caller takes minutes to warm up the JVMs. */
   private void measureScaling(int port) throws Exception {
-    compare(
-        new Cell(1, CALLERS),
+    var concurrent =
         bothModes(
             ", " + CALLERS + " callers, one group each",
-            guarded -> session(port, CALLERS, false, 1, guarded)),
-        50);
+            guarded -> session(port, CALLERS, false, 1, guarded));
     int count = quick ? 20 : 500;
-    compare(
-        new BareCommits(kafka.broker(), count, CALLERS),
+    var batched =
         bothModes(
             ", one request for " + count + " groups",
-            guarded -> multiGroupSession(port, count, guarded)),
-        12);
+            guarded -> multiGroupSession(port, count, guarded));
     Map<String, Session> single = bothModes("", guarded -> session(port, 1, false, 1, guarded));
     single.put(
         "guarded: its broker requests alone",
@@ -104,7 +102,26 @@ final class Workloads {
     single.put(
         "unguarded: its broker requests alone",
         new BrokerRequests(kafka.broker(), "direct-unguarded", 1, false));
-    compare(new Cell(1, 1), single, 12);
+    Session consumer = kafka.open(new Cell(1, 1));
+    Session consumers = kafka.open(new Cell(1, CALLERS));
+    Session bare = new BareCommits(kafka.broker(), count, 16);
+    // JIT compilation takes minutes on two cores, and each new workload causes more of it.
+    Machine.progress("warming up");
+    for (int pass = 0; pass < (quick ? 0 : WARM_UP_PASSES); pass++) {
+      warmUp(concurrent.values(), 8);
+      warmUp(batched.values(), 2);
+      warmUp(single.values(), 3);
+      warmUp(List.of(consumer, consumers, bare), 2);
+    }
+    compare(consumer, single, 2);
+    compare(consumers, concurrent, 2);
+    compare(bare, batched, 2);
+  }
+
+  private void warmUp(Collection<Session> sessions, int warmUpRounds) throws Exception {
+    for (Session session : sessions) {
+      Load.run(session.callers(), warmUpRounds * roundNanos);
+    }
   }
 
   void measureEmbedded(Path directory) throws Exception {
