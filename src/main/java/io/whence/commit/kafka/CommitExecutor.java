@@ -9,6 +9,7 @@ import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaErrors;
 import io.whence.kafka.protocol.commit.Backoff;
 import io.whence.kafka.protocol.commit.OffsetRequests;
+import io.whence.kafka.protocol.commit.RetryListener;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -63,8 +64,8 @@ final class CommitExecutor {
    * @throws GroupQueues.Deferred if the commits that have no outcome must wait for a broker
    */
   void commit(List<PendingCommit> commits, Deadline deadline, WriteGate.Ticket ticket) {
-    CommitRequest first = commits.get(0).request();
-    if (usesTransaction(first)) {
+    PendingCommit first = commits.get(0);
+    if (first.plainWrite().isEmpty() && usesTransaction(first.request())) {
       runOrFailCommits(commits, () -> commitInTransaction(commits, deadline, ticket));
     }
     for (PendingCommit commit : commits) {
@@ -76,7 +77,7 @@ final class CommitExecutor {
                 commit.succeed(
                     request.dryRun()
                         ? dryRun(request, deadline, ticket)
-                        : commitWithoutTransaction(request, deadline, ticket)));
+                        : commitWithoutTransaction(commit, deadline, ticket)));
       }
     }
   }
@@ -114,10 +115,14 @@ final class CommitExecutor {
       from = to;
     }
     List<PendingCommit> kept = commits.stream().filter(commit -> !commit.isDone()).toList();
-    if (!kept.isEmpty() && !runTransaction(kept, checked.committed(), deadline).isEmpty()) {
+    RetryListener listener = ticket.retryListener(deadline);
+    if (!kept.isEmpty()
+        && !runTransaction(kept, checked.committed(), deadline, listener).isEmpty()) {
       commits.stream()
           .filter(commit -> !commit.isDone())
-          .forEach(commit -> runOrFailCommits(List.of(commit), () -> retryAlone(commit, deadline)));
+          .forEach(
+              commit ->
+                  runOrFailCommits(List.of(commit), () -> retryAlone(commit, deadline, listener)));
     }
   }
 
@@ -125,7 +130,7 @@ final class CommitExecutor {
    * Retries one commit on its own after its batch's transaction was rejected. Uses fresh topic
    * metadata, and fails only the entries that the coordinator rejects.
    */
-  private void retryAlone(PendingCommit commit, Deadline deadline) {
+  private void retryAlone(PendingCommit commit, Deadline deadline, RetryListener listener) {
     Map<TopicPartition, WhenceException> earlierRejections = new HashMap<>();
     Backoff backoff = Backoff.forFailures();
     while (true) {
@@ -140,7 +145,7 @@ final class CommitExecutor {
                   })
               .toList());
       Map<TopicPartition, WhenceException> rejected =
-          runTransaction(List.of(commit), Optional.empty(), deadline);
+          runTransaction(List.of(commit), Optional.empty(), deadline, listener);
       if (rejected.isEmpty()) {
         return;
       }
@@ -162,10 +167,13 @@ final class CommitExecutor {
    * plain OffsetCommit requests.
    */
   private Map<TopicPartition, WhenceException> runTransaction(
-      List<PendingCommit> commits, Optional<Group> prefetched, Deadline deadline) {
+      List<PendingCommit> commits,
+      Optional<Group> prefetched,
+      Deadline deadline,
+      RetryListener listener) {
     try {
       GuardedCommit transaction = new GuardedCommit(context, commits, deadline);
-      var rejected = transaction.run(prefetched);
+      var rejected = transaction.run(prefetched, listener);
       if (transaction.hasCommitted()) {
         transactions.recordSuccess();
       }
@@ -184,21 +192,22 @@ final class CommitExecutor {
    * OffsetFetch and the OffsetCommit.
    */
   private List<CommitResult> commitWithoutTransaction(
-      CommitRequest request, Deadline deadline, WriteGate.Ticket ticket) {
-    TopicChecks.TopicCheckResult checked =
-        request.atomic()
-            // Bypass the cache, because outdated topic metadata could cause a partial commit.
-            ? new TopicChecks.TopicCheckResult(
-                checks.precheck(request, deadline, ticket), Optional.empty())
-            : checks.check(request, deadline, ticket);
-    CommitDecision decision = decide(request, checked, deadline);
+      PendingCommit commit, Deadline deadline, WriteGate.Ticket ticket) {
+    CommitRequest request = commit.request();
+    CommitDecision decision =
+        commit.plainWrite().orElseGet(() -> preparePlainWrite(commit, deadline, ticket));
     Map<TopicPartition, WhenceException> rejected;
     try {
       rejected =
           decision.isEmpty()
               ? Map.of()
               : toClientErrors(
-                  request.group(), requests.commit(request.group(), decision.offsets(), deadline));
+                  request.group(),
+                  requests.commit(
+                      request.group(),
+                      decision.offsets(),
+                      deadline,
+                      ticket.retryListener(deadline)));
     } catch (KafkaException e) {
       throw groupFailure(e, request.group(), deadline);
     }
@@ -209,7 +218,22 @@ final class CommitExecutor {
       return decision.results();
     }
     refineRejections(request, rejected, deadline);
-    return decision.withRejections(checked.prechecks(), rejected);
+    return decision.withRejections(commit.prechecks(), rejected);
+  }
+
+  private CommitDecision preparePlainWrite(
+      PendingCommit commit, Deadline deadline, WriteGate.Ticket ticket) {
+    CommitRequest request = commit.request();
+    TopicChecks.TopicCheckResult checked =
+        request.atomic()
+            // Bypass the cache, because outdated topic metadata could cause a partial commit.
+            ? new TopicChecks.TopicCheckResult(
+                checks.precheck(request, deadline, ticket), Optional.empty())
+            : checks.check(request, deadline, ticket);
+    CommitDecision decision = decide(request, checked, deadline);
+    commit.setPrechecks(checked.prechecks());
+    commit.setPlainWrite(decision);
+    return decision;
   }
 
   /**

@@ -8,6 +8,7 @@ import io.whence.kafka.KafkaErrors;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.protocol.commit.Backoff;
 import io.whence.kafka.protocol.commit.GroupProducer;
+import io.whence.kafka.protocol.commit.RetryListener;
 import io.whence.model.ErrorReason;
 import io.whence.model.RecoveredFailures;
 import io.whence.model.TopicPartition;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * commits, and the producer epoch fences other Whence servers.
  *
  * <p>Invariant: each commit takes effect at most once, and only if the committed offsets did not
- * change between the first read and the transactional write. docs/group-offsets.md lists the race
+ * change between the first read and the transactional write. docs/commits.md lists the race
  * conditions that this class cannot prevent. Blocking; not thread-safe.
  */
 final class GuardedCommit {
@@ -85,11 +86,20 @@ final class GuardedCommit {
    *
    * @param prefetched the group's stable offsets, if the caller has just read them and this server
    *     has run no other commit for the group since
+   * @param listener is notified only while nothing can have been committed, so it may defer the
+   *     commits
    * @return the rejected partitions; if there are any, nothing was written
    * @throws KafkaException if nothing was committed because the brokers deny or do not support
    *     transactions
    */
-  Map<org.apache.kafka.common.TopicPartition, KafkaException> run(Optional<Group> prefetched) {
+  Map<org.apache.kafka.common.TopicPartition, KafkaException> run(
+      Optional<Group> prefetched, RetryListener listener) {
+    producer.setRetryListener(
+        cause -> {
+          if (inDoubtWrites == null) {
+            listener.beforeRetry(cause);
+          }
+        });
     try {
       attempt(prefetched);
       while (!commits.isEmpty() && rejectedPartitions.isEmpty()) {
@@ -99,6 +109,8 @@ final class GuardedCommit {
       return rejectedPartitions;
     } catch (RuntimeException e) {
       throw translateException(e);
+    } finally {
+      producer.setRetryListener(RetryListener.NONE);
     }
   }
 
@@ -350,7 +362,9 @@ final class GuardedCommit {
    */
   private void handleWriteFailure(RuntimeException failure) {
     ErrorReason reason = KafkaErrors.GROUP.reason(failure);
-    if (isFenced(failure)) {
+    if (failure instanceof GroupQueues.Deferred) {
+      throw failure;
+    } else if (isFenced(failure)) {
       fencedBackoff.pause(deadline);
     } else if (failure instanceof KafkaException
         && (reason == ErrorReason.GROUP_ACTIVE || reason == ErrorReason.UNKNOWN_GROUP)) {

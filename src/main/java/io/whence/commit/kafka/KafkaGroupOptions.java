@@ -26,7 +26,7 @@ public record KafkaGroupOptions(
     Executor executor,
     String transactionPrefix,
     RequestCacheLimits requestCacheLimits) {
-  /** Half of them are reserved for groups whose brokers are known to respond. */
+  /** A quarter of them are reserved for groups whose brokers are known to respond. */
   public static final int EXECUTOR_THREADS = 64;
 
   /**

@@ -13,6 +13,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ final class PendingCommit {
   private List<EntryPrecheck> prechecks = List.of();
 
   private EarlierResults earlier = EarlierResults.NONE;
+  private Optional<CommitDecision> plainWrite = Optional.empty();
   private CommitCall.@Nullable Result result;
   private @Nullable Throwable failure;
 
@@ -50,6 +52,18 @@ final class PendingCommit {
     this.prechecks = updated;
   }
 
+  /**
+   * Returns the decision that was sent without a transaction. It may have been applied despite an
+   * error, so a deferred commit sends it again, and is neither checked again nor cancelled.
+   */
+  Optional<CommitDecision> plainWrite() {
+    return plainWrite;
+  }
+
+  void setPlainWrite(CommitDecision decision) {
+    plainWrite = Optional.of(decision);
+  }
+
   Cancellation cancellation() {
     return cancellation;
   }
@@ -64,7 +78,9 @@ final class PendingCommit {
    */
   boolean start() {
     try {
-      cancellation.check();
+      if (plainWrite.isEmpty()) {
+        cancellation.check();
+      }
     } catch (RuntimeException e) {
       fail(e);
     }

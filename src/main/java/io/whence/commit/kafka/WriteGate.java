@@ -1,5 +1,7 @@
 package io.whence.commit.kafka;
 
+import io.whence.kafka.Deadline;
+import io.whence.kafka.protocol.commit.RetryListener;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -9,19 +11,24 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps writes that wait for a broker from occupying the executor. A write normally starts without
- * checking its brokers, and blocks if one has failed. Only half of the threads may do so. The other
- * half stays free for writes that have first waited for their brokers without a thread.
- * Thread-safe.
+ * checking its brokers, and blocks if one has failed. Only three quarters of the threads may do so.
+ * The rest stay free for writes that have first waited for their brokers without a thread. A
+ * coordinator can respond to reads and still reject writes, so those writes also release their
+ * thread between retries. Thread-safe.
  */
 final class WriteGate {
-  static final int MAX_UNCHECKED_WRITES = KafkaGroupOptions.EXECUTOR_THREADS / 2;
+  static final int MAX_UNCHECKED_WRITES = KafkaGroupOptions.EXECUTOR_THREADS * 3 / 4;
 
   /** If no unchecked write ends within this time, they are waiting rather than busy. */
   private static final long STALL_MS = 500;
+
+  private static final long MIN_RETRY_PAUSE_MS = 50;
+  private static final long MAX_RETRY_PAUSE_MS = 1_000;
 
   private final Function<
           WriteReadiness.Needs, CompletableFuture<Map<TopicPartition, WhenceException>>>
@@ -55,6 +62,11 @@ final class WriteGate {
   final class Ticket {
     private final Supplier<WriteReadiness.Needs> needs;
     private @Nullable CompletableFuture<Map<TopicPartition, WhenceException>> wait;
+    private boolean mayBlock;
+    private long retryPauseMs = MIN_RETRY_PAUSE_MS;
+
+    /** The deadline of the first run that released its thread for a retry. */
+    private @Nullable Deadline retryDeadline;
 
     private Ticket(Supplier<WriteReadiness.Needs> needs) {
       this.needs = needs;
@@ -62,18 +74,47 @@ final class WriteGate {
 
     /** Runs the write, or defers it if too many others are blocked. */
     <T> T run(Supplier<T> write) {
-      if (wait != null) {
-        return write.get();
-      }
-      if (!tryAcquire()) {
-        defer();
+      if (wait == null) {
+        mayBlock = tryAcquire();
+        if (!mayBlock) {
+          defer();
+        }
       }
       try {
         return write.get();
       } finally {
-        stalled = false;
-        uncheckedWrites.release();
+        if (mayBlock) {
+          mayBlock = false;
+          stalled = false;
+          uncheckedWrites.release();
+        }
       }
+    }
+
+    /**
+     * Returns a listener that throws {@link GroupQueues.Deferred} instead of letting a retry block
+     * a reserved thread.
+     */
+    RetryListener retryListener(Deadline deadline) {
+      return cause -> {
+        if (retryDeadline != null && retryDeadline.isExpired()) {
+          throw new TimeoutException(cause.getMessage(), cause);
+        }
+        mayBlock = mayBlock || uncheckedWrites.tryAcquire();
+        if (!mayBlock) {
+          throw retryLater(deadline);
+        }
+      };
+    }
+
+    private GroupQueues.Deferred retryLater(Deadline deadline) {
+      if (retryDeadline == null) {
+        retryDeadline = deadline;
+      }
+      long pauseMs = Math.min(retryPauseMs, retryDeadline.remainingMs());
+      retryPauseMs = Math.min(2 * retryPauseMs, MAX_RETRY_PAUSE_MS);
+      return new GroupQueues.Deferred(
+          new CompletableFuture<Boolean>().completeOnTimeout(true, pauseMs, TimeUnit.MILLISECONDS));
     }
 
     /**

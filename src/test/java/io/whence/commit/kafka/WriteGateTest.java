@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.Deadline;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -20,6 +21,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +79,31 @@ class WriteGateTest {
     election.complete(Map.of());
     waiting.forEach(write -> assertThat(write).succeedsWithin(LIMIT));
     assertThat(written).hasSize(201).startsWith("first");
+  }
+
+  @Test
+  void writeOnAReservedThreadIsAlwaysRejected_timesOutAtItsFirstDeadline() {
+    for (int i = 0; i < WriteGate.MAX_UNCHECKED_WRITES; i++) {
+      var unused = write("g" + i, "late", ticket -> election.join());
+    }
+    await()
+        .atMost(LIMIT)
+        .until(() -> election.getNumberOfDependents() == WriteGate.MAX_UNCHECKED_WRITES);
+    var rejection = new CoordinatorNotAvailableException("too few replicas");
+
+    var rejected =
+        write(
+            "healthy",
+            "never",
+            ticket ->
+                ticket.retryListener(Deadline.in(Duration.ofMillis(200))).beforeRetry(rejection));
+
+    assertThat(rejected)
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOf(TimeoutException.class)
+        .withCause(rejection);
   }
 
   @Test

@@ -53,6 +53,7 @@ public final class GroupProducer {
   private final Route coordinator;
 
   private String memberId = MEMBER_ID;
+  private RetryListener retryListener = RetryListener.NONE;
   private boolean initialized;
   private boolean transactionV2;
   private long producerId;
@@ -67,6 +68,10 @@ public final class GroupProducer {
     this.transactionalId = transactionalId;
     this.group = group;
     coordinator = new Route(Route.Kind.TRANSACTION, transactionalId);
+  }
+
+  public void setRetryListener(RetryListener listener) {
+    retryListener = listener;
   }
 
   public boolean isInitialized() {
@@ -102,6 +107,7 @@ public final class GroupProducer {
         client.retry(
             coordinator,
             deadline,
+            retryListener,
             endpoint ->
                 client.withSession(
                     session -> {
@@ -280,6 +286,7 @@ public final class GroupProducer {
     return client.retry(
         route,
         deadline,
+        retryListener,
         endpoint -> {
           try {
             return operation.apply(endpoint);

@@ -118,6 +118,15 @@ public final class OffsetRequests {
    */
   public Map<TopicPartition, KafkaException> commit(
       String group, Map<TopicPartition, OffsetAndMetadata> offsets, Deadline deadline) {
+    return commit(group, offsets, deadline, RetryListener.NONE);
+  }
+
+  /** Also reports retries to a listener, until the coordinator has accepted a request. */
+  public Map<TopicPartition, KafkaException> commit(
+      String group,
+      Map<TopicPartition, OffsetAndMetadata> offsets,
+      Deadline deadline,
+      RetryListener listener) {
     Map<TopicPartition, KafkaException> rejected = new HashMap<>();
     Set<TopicPartition> remaining = new HashSet<>(offsets.keySet());
     try {
@@ -125,7 +134,9 @@ public final class OffsetRequests {
           group,
           List.copyOf(offsets.entrySet()),
           batch -> {
-            rejected.putAll(commitBatch(group, batch, deadline));
+            boolean first = remaining.size() == offsets.size();
+            rejected.putAll(
+                commitBatch(group, batch, deadline, first ? listener : RetryListener.NONE));
             batch.forEach(offset -> remaining.remove(offset.getKey()));
           });
     } catch (KafkaException e) {
@@ -138,7 +149,10 @@ public final class OffsetRequests {
   }
 
   private Map<TopicPartition, KafkaException> commitBatch(
-      String group, List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets, Deadline deadline) {
+      String group,
+      List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets,
+      Deadline deadline,
+      RetryListener listener) {
     Map<String, OffsetCommitRequestTopic> topics = new HashMap<>();
     for (var entry : offsets) {
       OffsetAndMetadata offset = entry.getValue();
@@ -162,6 +176,7 @@ public final class OffsetRequests {
     return client.retry(
         Route.group(group),
         deadline,
+        listener,
         coordinator -> {
           var response = (OffsetCommitResponse) client.send(coordinator, request, deadline);
           Map<TopicPartition, KafkaException> rejected = new HashMap<>();

@@ -42,6 +42,9 @@ public final class ProtocolClient implements AutoCloseable {
    */
   private static final Duration MAX_IDLE = Duration.ofMinutes(3);
 
+  /** CONCURRENT_TRANSACTIONS is normal for this long, while the previous markers are written. */
+  private static final Duration MARKER_DELAY = Duration.ofMillis(20);
+
   private final ClientFactory clients;
   private final Connector connector;
   private final int transactionTimeoutMs;
@@ -110,15 +113,27 @@ public final class ProtocolClient implements AutoCloseable {
    * after retriable errors, and throws {@link TimeoutException} at the deadline.
    */
   <T> T retry(Route route, Deadline deadline, Function<Endpoint, T> operation) {
+    return retry(route, deadline, RetryListener.NONE, operation);
+  }
+
+  <T> T retry(
+      Route route, Deadline deadline, RetryListener listener, Function<Endpoint, T> operation) {
+    Deadline markersDue = Deadline.in(MARKER_DELAY);
     Backoff concurrentTransactionsBackoff = Backoff.forTransactionMarkers();
     Backoff errorBackoff = Backoff.forFailures();
     while (true) {
       try {
         return operation.apply(locate(route, deadline));
       } catch (ConcurrentTransactionsException e) {
+        if (markersDue.isExpired()) {
+          listener.beforeRetry(e);
+        }
         concurrentTransactionsBackoff.pause(deadline);
       } catch (RetriableException e) {
         invalidate(route);
+        if (!closed) {
+          listener.beforeRetry(e);
+        }
         errorBackoff.pause(deadline);
         if (deadline.isExpired() || closed || Thread.currentThread().isInterrupted()) {
           throw new TimeoutException(e.getMessage(), e);
