@@ -788,9 +788,10 @@ type CommitOffsetRequest struct {
 	Entries []*CommitEntry `protobuf:"bytes,3,rep,name=entries,proto3" json:"entries,omitempty"`
 	// An idempotency key of 1 to 128 characters, unique within each group, such as a UUID. A retry
 	// within whence.groups.request-window returns the original result and commits nothing twice, even
-	// after a server restart. For a Kafka source, this holds only on the same server and until it
-	// restarts. Transient failures are not cached: a retry executes entries with a retriable error
-	// and groups that failed as a whole again. Empty: no deduplication.
+	// after a server restart. For a Kafka source outside cluster mode, this holds only on the same
+	// server and until it restarts. In cluster mode it holds on every node, and the key makes even a
+	// commit without guards a Kafka transaction. Transient failures are not cached: a retry executes
+	// entries with a retriable error and groups that failed as a whole again. Empty: no deduplication.
 	RequestId string `protobuf:"bytes,4,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	// Commits all entries or none. All entries must belong to one group.
 	Atomic bool `protobuf:"varint,5,opt,name=atomic,proto3" json:"atomic,omitempty"`

@@ -36,9 +36,13 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Manages consumer group offsets. They are stored in Kafka's format in the source's internal topic
-// __consumer_offsets. Changes require a writable source. The groups of an archive are read-only.
+// __consumer_offsets. The groups of an archive are read-only. A Kafka source's offsets can be changed
+// even with writable=false; start the server with --read-only to reject changes.
 type GroupOffsetsServiceClient interface {
-	// Commits offsets. Each entry has its own outcome, and acknowledged commits are on disk. After
+	// Commits offsets for consumers that assign their own partitions, and for stopped groups. Every
+	// commit to a Kafka group that has members fails with GROUP_ACTIVE, with or without guards.
+	//
+	// Each entry has its own outcome, and acknowledged commits are on disk. After
 	// DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry
 	// on the same server with the same request_id returns the original result and commits nothing
 	// twice. The nodes of a Whence cluster share request IDs, but independent servers do not. If a retry
@@ -157,9 +161,13 @@ func (c *groupOffsetsServiceClient) ApplyReset(ctx context.Context, in *ApplyRes
 // for forward compatibility.
 //
 // Manages consumer group offsets. They are stored in Kafka's format in the source's internal topic
-// __consumer_offsets. Changes require a writable source. The groups of an archive are read-only.
+// __consumer_offsets. The groups of an archive are read-only. A Kafka source's offsets can be changed
+// even with writable=false; start the server with --read-only to reject changes.
 type GroupOffsetsServiceServer interface {
-	// Commits offsets. Each entry has its own outcome, and acknowledged commits are on disk. After
+	// Commits offsets for consumers that assign their own partitions, and for stopped groups. Every
+	// commit to a Kafka group that has members fails with GROUP_ACTIVE, with or without guards.
+	//
+	// Each entry has its own outcome, and acknowledged commits are on disk. After
 	// DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry
 	// on the same server with the same request_id returns the original result and commits nothing
 	// twice. The nodes of a Whence cluster share request IDs, but independent servers do not. If a retry

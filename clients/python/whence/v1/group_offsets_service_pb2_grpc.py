@@ -7,7 +7,8 @@ from whence.v1 import group_offsets_service_pb2 as whence_dot_v1_dot_group__offs
 
 class GroupOffsetsServiceStub(object):
     """Manages consumer group offsets. They are stored in Kafka's format in the source's internal topic
-    __consumer_offsets. Changes require a writable source. The groups of an archive are read-only.
+    __consumer_offsets. The groups of an archive are read-only. A Kafka source's offsets can be changed
+    even with writable=false; start the server with --read-only to reject changes.
     """
 
     def __init__(self, channel):
@@ -60,11 +61,15 @@ class GroupOffsetsServiceStub(object):
 
 class GroupOffsetsServiceServicer(object):
     """Manages consumer group offsets. They are stored in Kafka's format in the source's internal topic
-    __consumer_offsets. Changes require a writable source. The groups of an archive are read-only.
+    __consumer_offsets. The groups of an archive are read-only. A Kafka source's offsets can be changed
+    even with writable=false; start the server with --read-only to reject changes.
     """
 
     def CommitOffset(self, request, context):
-        """Commits offsets. Each entry has its own outcome, and acknowledged commits are on disk. After
+        """Commits offsets for consumers that assign their own partitions, and for stopped groups. Every
+        commit to a Kafka group that has members fails with GROUP_ACTIVE, with or without guards.
+
+        Each entry has its own outcome, and acknowledged commits are on disk. After
         DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry
         on the same server with the same request_id returns the original result and commits nothing
         twice. The nodes of a Whence cluster share request IDs, but independent servers do not. If a retry
@@ -179,7 +184,8 @@ def add_GroupOffsetsServiceServicer_to_server(servicer, server):
  # This class is part of an EXPERIMENTAL API.
 class GroupOffsetsService(object):
     """Manages consumer group offsets. They are stored in Kafka's format in the source's internal topic
-    __consumer_offsets. Changes require a writable source. The groups of an archive are read-only.
+    __consumer_offsets. The groups of an archive are read-only. A Kafka source's offsets can be changed
+    even with writable=false; start the server with --read-only to reject changes.
     """
 
     @staticmethod
