@@ -1,10 +1,9 @@
 package io.whence.kafka.protocol.commit;
 
-import org.apache.kafka.common.errors.RetriableException;
 
 /** Is notified before a thread pauses to repeat a request. It can throw to end the retries. */
 public interface RetryListener {
   RetryListener NONE = cause -> {};
 
-  void beforeRetry(RetriableException cause);
+  void beforeRetry(RuntimeException cause);
 }
