@@ -40,7 +40,7 @@ const (
 // even with writable=false; start the server with --read-only to reject changes.
 type GroupOffsetsServiceClient interface {
 	// Commits offsets for consumers that assign their own partitions, and for stopped groups. Every
-	// commit to a Kafka group that has members fails with GROUP_ACTIVE, with or without guards.
+	// commit to a Kafka group that has members fails with GROUP_ACTIVE, unless a guard rejects it first.
 	//
 	// Each entry has its own outcome, and acknowledged commits are on disk. After
 	// DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry
@@ -165,7 +165,7 @@ func (c *groupOffsetsServiceClient) ApplyReset(ctx context.Context, in *ApplyRes
 // even with writable=false; start the server with --read-only to reject changes.
 type GroupOffsetsServiceServer interface {
 	// Commits offsets for consumers that assign their own partitions, and for stopped groups. Every
-	// commit to a Kafka group that has members fails with GROUP_ACTIVE, with or without guards.
+	// commit to a Kafka group that has members fails with GROUP_ACTIVE, unless a guard rejects it first.
 	//
 	// Each entry has its own outcome, and acknowledged commits are on disk. After
 	// DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry

@@ -67,7 +67,7 @@ class GroupOffsetsServiceServicer(object):
 
     def CommitOffset(self, request, context):
         """Commits offsets for consumers that assign their own partitions, and for stopped groups. Every
-        commit to a Kafka group that has members fails with GROUP_ACTIVE, with or without guards.
+        commit to a Kafka group that has members fails with GROUP_ACTIVE, unless a guard rejects it first.
 
         Each entry has its own outcome, and acknowledged commits are on disk. After
         DEADLINE_EXCEEDED or a lost connection, the commits may or may not have been applied. A retry

@@ -194,6 +194,8 @@ final class CommitExecutor {
   private List<CommitResult> commitWithoutTransaction(
       PendingCommit commit, Deadline deadline, WriteGate.Ticket ticket) {
     CommitRequest request = commit.request();
+    // A decision must not be sent later than its first run could have sent it.
+    Deadline sendBy = commit.plainWrite().isPresent() ? ticket.retryDeadlineOr(deadline) : deadline;
     CommitDecision decision =
         commit.plainWrite().orElseGet(() -> preparePlainWrite(commit, deadline, ticket));
     Map<TopicPartition, WhenceException> rejected;
@@ -204,10 +206,7 @@ final class CommitExecutor {
               : toClientErrors(
                   request.group(),
                   requests.commit(
-                      request.group(),
-                      decision.offsets(),
-                      deadline,
-                      ticket.retryListener(deadline)));
+                      request.group(), decision.offsets(), sendBy, ticket.retryListener(deadline)));
     } catch (KafkaException e) {
       throw groupFailure(e, request.group(), deadline);
     }

@@ -69,6 +69,9 @@ final class GuardedCommit {
   /** The writes of a transaction whose outcome is unknown. */
   private @Nullable CommitDecision inDoubtWrites;
 
+  /** Whether this attempt has offsets in a transaction, which blocks readers until it ends. */
+  private boolean hasSentOffsets;
+
   private int failureCount;
   private int rejectionsWhileEmpty;
   private boolean committed;
@@ -96,7 +99,7 @@ final class GuardedCommit {
       Optional<Group> prefetched, RetryListener listener) {
     producer.setRetryListener(
         cause -> {
-          if (inDoubtWrites == null) {
+          if (inDoubtWrites == null && !hasSentOffsets) {
             listener.beforeRetry(cause);
           }
         });
@@ -119,6 +122,7 @@ final class GuardedCommit {
   }
 
   private void attempt(Optional<Group> prefetched) {
+    hasSentOffsets = false;
     ResultStore.Session store = context.clusterResultStore().map(this::deduplicate).orElse(null);
     if (commits.isEmpty() || (context.clusterResultStore().isPresent() && store == null)) {
       return;
@@ -260,6 +264,7 @@ final class GuardedCommit {
         rejectedPartitions =
             producer.sendOffsets(
                 decisions.stream().map(CommitDecision::offsets).toList(), deadline);
+        hasSentOffsets = true;
         if (producer.omitsMemberId()) {
           // A consumer that joins after this check cannot read the old offsets, because its
           // OffsetFetch waits until this transaction has completed.

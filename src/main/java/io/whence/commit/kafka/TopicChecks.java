@@ -1,5 +1,6 @@
 package io.whence.commit.kafka;
 
+import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.whence.commit.CommitEntry;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -82,12 +84,23 @@ final class TopicChecks {
 
   /** Checks entries, in a single round trip if their topics are cached. */
   TopicCheckResult check(CommitRequest request, Deadline deadline, WriteGate.Ticket ticket) {
-    Optional<TopicCheckResult> cached =
-        request.partitionCounts().isEmpty() && ticket.unavailablePartitions().isEmpty()
-            ? fromCache(request.group(), request.entries(), deadline, ticket)
-            : Optional.empty();
-    return cached.orElseGet(
-        () -> new TopicCheckResult(precheck(request, deadline, ticket), Optional.empty()));
+    if (!request.partitionCounts().isEmpty() || !ticket.unavailablePartitions().isEmpty()) {
+      return new TopicCheckResult(precheck(request, deadline, ticket), Optional.empty());
+    }
+    // Describing new topics first saves AdminClient's slower requests for the log bounds.
+    boolean hasNewTopic =
+        request.entries().stream()
+            .anyMatch(entry -> cache.getIfPresent(entry.partition().topic()) == null);
+    Supplier<DescribedTopics> topics =
+        Suppliers.memoize(() -> describeTopics(request.entries(), deadline));
+    if (hasNewTopic && !ticket.hasWaited()) {
+      var unused = topics.get();
+    }
+    return fromCache(request.group(), request.entries(), deadline, ticket)
+        .orElseGet(
+            () ->
+                new TopicCheckResult(
+                    precheck(request, topics.get(), deadline, ticket), Optional.empty()));
   }
 
   private Optional<TopicCheckResult> fromCache(
@@ -164,7 +177,11 @@ final class TopicChecks {
 
   /** Like {@link #precheck}, but first defers the commit if a partition has no leader. */
   List<EntryPrecheck> precheck(CommitRequest request, Deadline deadline, WriteGate.Ticket ticket) {
-    DescribedTopics topics = describeTopics(request.entries(), deadline);
+    return precheck(request, describeTopics(request.entries(), deadline), deadline, ticket);
+  }
+
+  private List<EntryPrecheck> precheck(
+      CommitRequest request, DescribedTopics topics, Deadline deadline, WriteGate.Ticket ticket) {
     for (CommitEntry entry : request.entries()) {
       TopicDescription topic = topics.described().get(entry.partition().topic());
       if (topic != null

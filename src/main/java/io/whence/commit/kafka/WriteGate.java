@@ -108,9 +108,7 @@ final class WriteGate {
     }
 
     private GroupQueues.Deferred retryLater(Deadline deadline) {
-      if (retryDeadline == null) {
-        retryDeadline = deadline;
-      }
+      retryDeadline = retryDeadlineOr(deadline);
       long pauseMs = Math.min(retryPauseMs, retryDeadline.remainingMs());
       retryPauseMs = Math.min(2 * retryPauseMs, MAX_RETRY_PAUSE_MS);
       return new GroupQueues.Deferred(
@@ -126,6 +124,14 @@ final class WriteGate {
         wait = readiness.apply(needs.get());
         throw new GroupQueues.Deferred(wait);
       }
+    }
+
+    Deadline retryDeadlineOr(Deadline deadline) {
+      return retryDeadline == null ? deadline : retryDeadline;
+    }
+
+    boolean hasWaited() {
+      return wait != null;
     }
 
     /** Returns the errors of the partitions for which the write has waited in vain. */
