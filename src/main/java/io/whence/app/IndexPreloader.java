@@ -33,6 +33,7 @@ class IndexPreloader implements AutoCloseable {
       new PeriodicThread(new NamedThreads("whence-preload"));
 
   private volatile boolean closed;
+  private long lastPollNanos = System.nanoTime();
 
   IndexPreloader(Preload preload, PreloadMetrics metrics, InstantSource clock) {
     this.preload = preload;
@@ -77,6 +78,10 @@ class IndexPreloader implements AutoCloseable {
    * Loads indexes until no more need loading. After a failure, the next scheduled poll tries again.
    */
   private void poll() {
+    if (System.nanoTime() - lastPollNanos < preload.passInterval().toNanos()) {
+      return;
+    }
+    lastPollNanos = System.nanoTime();
     try {
       boolean hasMore = true;
       while (hasMore && !closed) {

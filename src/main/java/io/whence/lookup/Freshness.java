@@ -5,6 +5,7 @@ import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
+import io.whence.source.Replication.Demand;
 import java.util.OptionalLong;
 
 /**
@@ -34,6 +35,13 @@ record Freshness(
     boolean usesBrokers = source.isFollower() && !localOnly;
     long acceptMs = usesBrokers ? Math.min(acceptStalenessMs.orElse(-1), maxStalenessMs) : -1;
     return new Freshness(source, usesBrokers, maxStalenessMs, acceptMs, source.stalenessMs());
+  }
+
+  Demand demand() {
+    if (maxStalenessMs != LookupOptions.ANY_STALENESS) {
+      return usesBrokers ? Demand.READS_REPLICA : Demand.FAILS_IF_STALE;
+    }
+    return usesBrokers && !acceptsStaleness() ? Demand.CONFIRMS : Demand.READS_REPLICA;
   }
 
   /** Returns whether staleness alone decides which partitions need a confirmation. */

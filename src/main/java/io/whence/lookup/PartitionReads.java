@@ -11,6 +11,7 @@ import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionsByTopic;
+import io.whence.source.Replication.Demand;
 import io.whence.source.TopicInfo;
 import java.util.Collection;
 import java.util.HashMap;
@@ -169,7 +170,7 @@ public final class PartitionReads {
         source.indexing().recordQuery(name, !usesBrokers());
       }
       if (!background) {
-        source.replication().recordDemand(name, hasLocalOnlyStalenessLimit());
+        source.replication().recordDemand(name, freshness.demand());
       }
     }
     return found;
@@ -279,7 +280,7 @@ public final class PartitionReads {
 
   /** Returns whether the request limits staleness but does not allow a confirmation. */
   public boolean hasLocalOnlyStalenessLimit() {
-    return !usesBrokers() && freshness.maxStalenessMs() != LookupOptions.ANY_STALENESS;
+    return freshness.demand() == Demand.FAILS_IF_STALE;
   }
 
   /** See {@link LookupOptions#background}. */

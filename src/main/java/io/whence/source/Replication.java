@@ -38,13 +38,18 @@ public interface Replication {
     return Uni.createFrom().item(List.of());
   }
 
-  /**
-   * Records a query, which makes the source fetch at its full rate for a while. It does not block.
-   *
-   * @param failsIfStale whether the caller fails instead of waiting for fresh data, in which case
-   *     the source keeps its full rate until it is closed
-   */
-  default void recordDemand(String topic, boolean failsIfStale) {}
+  /** What a query needs from the periodic fetches. */
+  enum Demand {
+    /** The query confirms the log ends that it depends on. */
+    CONFIRMS,
+    /** The query skips the confirmation, so it needs the full fetch rate for a while. */
+    READS_REPLICA,
+    /** The query fails instead of waiting, so the source keeps its full rate until it is closed. */
+    FAILS_IF_STALE
+  }
+
+  /** Records a query, which makes the source fetch more often. It does not block. */
+  default void recordDemand(String topic, Demand demand) {}
 
   /** Starts checking a topic's metadata in the background. It does not block. */
   default void checkTopicSoon(String topic) {}

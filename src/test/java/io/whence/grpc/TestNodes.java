@@ -52,6 +52,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.IndexProgress;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReplicaProgress;
+import io.whence.source.Replication.Demand;
 import io.whence.source.SourceCatalog;
 import io.whence.source.TopicInfo;
 import io.whence.source.embedded.EmbeddedOptions;
@@ -348,7 +349,7 @@ final class TestNodes implements AutoCloseable {
     /** The outdated snapshots of lagging replicas, by partition. {@link #catchUp} removes them. */
     final Map<Integer, LogSnapshot> lagging = new ConcurrentHashMap<>();
 
-    /** The failsIfStale argument of each call to {@link #recordDemand}. */
+    /** For each call to {@link #recordDemand}, whether the query fails if it is stale. */
     final List<Boolean> demand = new CopyOnWriteArrayList<>();
 
     volatile boolean failing;
@@ -455,8 +456,8 @@ final class TestNodes implements AutoCloseable {
     }
 
     @Override
-    public void recordDemand(String topic, boolean failsIfStale) {
-      demand.add(failsIfStale);
+    public void recordDemand(String topic, Demand kind) {
+      demand.add(kind == Demand.FAILS_IF_STALE);
     }
 
     @Override

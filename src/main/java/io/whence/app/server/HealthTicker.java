@@ -2,6 +2,8 @@ package io.whence.app.server;
 
 import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.PeriodicThread;
+import io.whence.kafka.Deadline;
+import io.whence.model.ScanInterval;
 import io.whence.ops.ServerReadiness;
 import io.whence.ops.ServerReadiness.Status;
 import jakarta.inject.Singleton;
@@ -15,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Publishes the server's readiness as its gRPC health status every {@link #INTERVAL}. HTTP
- * readiness is computed per request, but gRPC health must be pushed to watchers. After {@link
- * #stop}, the status stays NOT_SERVING. Thread-safe.
+ * Publishes the server's readiness as its gRPC health status every {@link #INTERVAL}, or every
+ * {@link ScanInterval} while it is ready. HTTP readiness is computed per request, but gRPC health
+ * must be pushed to watchers. After {@link #stop}, the status stays NOT_SERVING. Thread-safe.
  */
 @Singleton
 public class HealthTicker {
@@ -28,6 +30,7 @@ public class HealthTicker {
   private final GrpcHealthStatus health;
   private final ScheduledExecutorService scheduler =
       new PeriodicThread(new NamedThreads("whence-health"));
+  private Deadline nextCheck = Deadline.in(Duration.ZERO);
   private long startNanos;
   private boolean serving;
   private boolean wasServing;
@@ -61,8 +64,16 @@ public class HealthTicker {
   }
 
   private void tick() {
+    if (!nextCheck.isExpired()) {
+      return;
+    }
     try {
-      Status unused = check();
+      Status status = check();
+      int replicas =
+          status.sources().values().stream()
+              .mapToInt(each -> each.partitions().replicaCount())
+              .sum();
+      nextCheck = Deadline.in(ScanInterval.of(Duration.ZERO, status.ready() ? replicas : 0));
     } catch (RuntimeException e) {
       // Keep checking after a failure.
       LOG.error("source health check failed", e);

@@ -3,6 +3,7 @@ package io.whence.log.file;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Reads and writes the text format of Kafka's checkpoint files. Reading verifies the version and
@@ -18,6 +19,7 @@ import java.util.List;
 public final class CheckpointLines {
   private static final String VERSION = "0";
   private static final int FIRST_ENTRY = 2;
+  private static final Pattern WHITESPACE = Pattern.compile("\\s+");
 
   private CheckpointLines() {}
 
@@ -71,7 +73,7 @@ public final class CheckpointLines {
   public record Line(Path path, int number, List<String> fields) {
     private static Line parse(Path path, int number, String text, int fieldCount) {
       // Kafka accepts any whitespace between fields.
-      List<String> fields = List.of(text.strip().split("\\s+"));
+      List<String> fields = List.of(WHITESPACE.split(text.strip()));
       Line line = new Line(path, number, fields);
       if (fields.size() != fieldCount) {
         throw line.corrupt(fieldCount + " fields", quoted(text));

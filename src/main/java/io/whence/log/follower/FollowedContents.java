@@ -430,9 +430,13 @@ final class FollowedContents {
     new LogTruncator(context).truncate(segments.all(), 0);
   }
 
-  /** Flushes the active segment and the state file. */
-  void seal() throws IOException {
-    segments.active().seal();
+  /** Writes the active segment and the state file. See {@link FollowedLog#closeAtShutdown}. */
+  void seal(int maxRescanBytes) throws IOException {
+    if (segments.active().bytesSinceCheckpoint() < maxRescanBytes) {
+      segments.active().flush();
+    } else {
+      segments.active().seal();
+    }
     if (stateChanged || mustWriteState) {
       writeState();
     }

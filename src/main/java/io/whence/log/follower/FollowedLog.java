@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A <i>watch</i> is a listener that waits for a record at or after a target time.
  */
 public final class FollowedLog {
+  private static final int MAX_RESCAN_BYTES = 16 << 10;
+
   private final Object lock = new Object();
   private final LogContext context;
   private final LogWatchers watchers = new LogWatchers();
@@ -97,8 +99,11 @@ public final class FollowedLog {
       long startOffset)
       throws IOException {
     requireNotNegative(startOffset);
-    Files.createDirectories(directory);
-    FollowedLoader.deleteLeftovers(directory);
+    if (Files.isDirectory(directory)) {
+      FollowedLoader.deleteLeftovers(directory);
+    } else {
+      Files.createDirectories(directory);
+    }
     LogContext context = new LogContext(directory, partition, config, environment);
     return new FollowedLog(context, source, startOffset);
   }
@@ -408,6 +413,18 @@ public final class FollowedLog {
 
   /** Flushes and closes the log; idempotent. Data that fails to flush is refetched at startup. */
   public void close() throws IOException {
+    close(0);
+  }
+
+  /**
+   * Like {@link #close()}, but leaves a short tail for the next startup to scan. That is cheaper
+   * than the fsyncs of a checkpoint, for which a shutdown with thousands of logs has no time.
+   */
+  public void closeAtShutdown() throws IOException {
+    close(MAX_RESCAN_BYTES);
+  }
+
+  private void close(int maxRescanBytes) throws IOException {
     compactor.interrupt();
     synchronized (rewriteLock) {
       synchronized (lock) {
@@ -417,7 +434,7 @@ public final class FollowedLog {
         closeReason = ErrorReason.DRAINING;
         try {
           if (!needsReload) {
-            contents.seal();
+            contents.seal(maxRescanBytes);
           }
         } finally {
           contents.segments().closePermanently();

@@ -29,7 +29,7 @@ public final class BatchWindow {
   private final long size;
   private final long baseOffset;
   private final RecordBatch batch = new RecordBatch();
-  private ByteBuffer buffer = ByteBuffer.allocate(WINDOW_BYTES);
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
   private long start;
   private int length;
 
@@ -165,8 +165,9 @@ public final class BatchWindow {
     if (position >= start && position + bytes <= start + length) {
       return;
     }
-    if (bytes > buffer.capacity()) {
-      buffer = ByteBuffer.allocate((int) bytes);
+    long capacity = Math.max(bytes, Math.min(WINDOW_BYTES, size - position));
+    if (capacity > buffer.capacity()) {
+      buffer = ByteBuffer.allocate((int) capacity);
     }
     start = position;
     length = (int) Math.min(buffer.capacity(), size - position);

@@ -6,8 +6,10 @@ import io.whence.log.index.PreloadEvents;
 import io.whence.log.index.TimelineBudget;
 import io.whence.log.index.TimelineSlot;
 import io.whence.log.preload.PreloadPlan.Candidate;
+import io.whence.model.ScanInterval;
 import io.whence.model.WhenceException;
 import io.whence.timeline.SegmentTimeline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,8 @@ public final class Preload implements TimelineBudget {
 
   /** The number of passes to skip before retrying a load after a transient failure. */
   private static final int BACKOFF_PASSES = 5;
+
+  private static final Duration MIN_PASS_INTERVAL = Duration.ofSeconds(1);
 
   /** Held during a pass. It is acquired before any other lock, and never by readers. */
   private final Object passLock = new Object();
@@ -207,6 +211,12 @@ public final class Preload implements TimelineBudget {
         events.onProgress(source, sourceFinished, sourceTotal, totalBytes);
       }
     }
+  }
+
+  /** Returns the time until the next pass. It is short while a timeline may need loading. */
+  public Duration passInterval() {
+    PreloadStatus last = status;
+    return ScanInterval.of(MIN_PASS_INTERVAL, last.unloadedCount() > 0 ? 0 : last.loadedCount());
   }
 
   /** Runs one pass, which may read files. Returns whether more timelines remain to be loaded. */

@@ -375,6 +375,12 @@ public final class LogSegment {
     return true;
   }
 
+  /** Writes buffered appends and removes a partial batch, without fsync. */
+  public void flush() throws IOException {
+    truncatePartialBatch();
+    file.flush();
+  }
+
   /** Fsyncs the segment and writes both Kafka's index files and Whence's. */
   public void seal() throws IOException {
     if (isEmpty() && !mayHavePartialBatch) {

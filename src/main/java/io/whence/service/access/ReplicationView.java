@@ -12,6 +12,7 @@ import io.whence.source.MetadataCheck;
 import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReplicaProgress;
 import io.whence.source.Replication;
+import io.whence.source.Replication.Demand;
 import io.whence.source.TopicChange;
 import java.time.Duration;
 import java.util.Collection;
@@ -42,9 +43,9 @@ record ReplicationView(String source, Replication replication, CallAccess access
   }
 
   @Override
-  public void recordDemand(String topic, boolean failsIfStale) {
+  public void recordDemand(String topic, Demand demand) {
     if (isVisible(topic)) {
-      replication.recordDemand(topic, failsIfStale);
+      replication.recordDemand(topic, demand);
     }
   }
 

@@ -28,6 +28,7 @@ import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
 import io.whence.service.request.Target;
 import io.whence.service.request.TimePoints;
+import io.whence.source.Replication.Demand;
 import io.whence.v1.peer.LogSearch;
 import io.whence.v1.peer.LogSearch.Kind;
 import io.whence.v1.peer.PartitionResults;
@@ -106,7 +107,7 @@ public final class SearchHandler {
       for (TopicRef topic : request.getTopicsList()) {
         var unused = reads.topic(topic.getName());
         if (request.hasLimitsStaleness() ? request.getLimitsStaleness() : request.getLocalOnly()) {
-          reads.source().replication().recordDemand(topic.getName(), true);
+          reads.source().replication().recordDemand(topic.getName(), Demand.FAILS_IF_STALE);
         }
       }
     }

@@ -5,6 +5,7 @@ import io.whence.kafka.Bandwidth;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.protocol.lookup.LeaderClient;
 import io.whence.model.Durations;
+import io.whence.model.ScanInterval;
 import io.whence.source.DownloadPurpose;
 import io.whence.source.kafka.admin.CleanupPolicies;
 import io.whence.source.kafka.admin.KafkaAdmin;
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
 final class CompactionMonitor implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The interval at which both threads look for new replicas. */
+  /** The interval at which the policies of new replicas are read. */
   private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(500);
 
   private final String source;
@@ -97,14 +98,18 @@ final class CompactionMonitor implements AutoCloseable {
   }
 
   private void pollPolicies() throws InterruptedException {
-    repeat(policyTask, () -> policies.poll(replicas.get()));
+    repeat(policyTask, () -> pollInterval, () -> policies.poll(replicas.get()));
   }
 
   private void runChecks() throws InterruptedException {
-    repeat(checkTask, () -> checks.run(replicas.get()));
+    repeat(
+        checkTask,
+        () -> min(interval, ScanInterval.of(pollInterval, replicas.get().size())),
+        () -> checks.run(replicas.get()));
   }
 
-  private void repeat(BackgroundTask task, BackgroundTask.Body step) throws InterruptedException {
+  private void repeat(BackgroundTask task, Supplier<Duration> pause, BackgroundTask.Body step)
+      throws InterruptedException {
     do {
       try {
         step.run();
@@ -113,7 +118,7 @@ final class CompactionMonitor implements AutoCloseable {
           events.taskFailed(source, e);
         }
       }
-    } while (task.pause(pollInterval));
+    } while (task.pause(pause.get()));
   }
 
   /**

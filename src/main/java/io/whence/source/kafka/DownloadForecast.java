@@ -167,7 +167,9 @@ final class DownloadForecast {
     var starts = offsets(partitionsWithLeader, name -> OffsetSpec.earliest());
     var localStarts = offsets(starts.keySet(), name -> OffsetSpec.earliestLocal());
     var firstOffsets =
-        offsets(starts.keySet(), name -> Objects.requireNonNull(replicas.get(name)).start());
+        replicas.values().stream().allMatch(replica -> replica.fromMs == 0)
+            ? starts
+            : offsets(starts.keySet(), name -> Objects.requireNonNull(replicas.get(name)).start());
     var ends = offsets(starts.keySet(), name -> OffsetSpec.latest());
     var sizes = admin.awaitSizes(ends.keySet()).values();
     ExpectedDownload total = ExpectedDownload.NONE;

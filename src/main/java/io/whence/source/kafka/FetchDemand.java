@@ -1,6 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.log.LogWatch;
+import io.whence.source.Replication.Demand;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,10 +20,17 @@ final class FetchDemand {
   /** Concurrent queries write the shared timestamp at most this often. */
   private static final long UPDATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /**
+   * How many partitions a broker is asked to read per millisecond while all queries confirm. Such a
+   * query fetches its own partitions, but must wait for a Fetch that is in flight.
+   */
+  private static final int PARTITIONS_PER_MS = 25;
+
   private final long idleIntervalMs;
   private final LongSupplier nanoTime;
   private final AtomicInteger watches = new AtomicInteger();
   private volatile long lastQueryNanos;
+  private volatile long lastReplicaReadNanos;
   private volatile boolean permanent;
 
   FetchDemand(KafkaOptions.Timing timing, LongSupplier nanoTime) {
@@ -32,15 +40,19 @@ final class FetchDemand {
     this.nanoTime = nanoTime;
     // Callers that were active before a restart are probably still there.
     this.lastQueryNanos = nanoTime.getAsLong();
+    this.lastReplicaReadNanos = lastQueryNanos - 2 * QUERY_DEMAND.toNanos();
   }
 
   /** See {@link io.whence.source.Replication#recordDemand}. */
-  void recordQuery(boolean failsIfStale) {
+  void recordQuery(Demand demand) {
     long nowNanos = nanoTime.getAsLong();
     if (nowNanos - lastQueryNanos > UPDATE_NANOS) {
       lastQueryNanos = nowNanos;
     }
-    if (failsIfStale && !permanent) {
+    if (demand != Demand.CONFIRMS && nowNanos - lastReplicaReadNanos > UPDATE_NANOS) {
+      lastReplicaReadNanos = nowNanos;
+    }
+    if (demand == Demand.FAILS_IF_STALE && !permanent) {
       permanent = true;
     }
   }
@@ -51,19 +63,24 @@ final class FetchDemand {
     AtomicBoolean closed = new AtomicBoolean();
     return () -> {
       if (closed.compareAndSet(false, true)) {
-        recordQuery(false);
+        recordQuery(Demand.READS_REPLICA);
         watches.decrementAndGet();
       }
       watch.close();
     };
   }
 
-  /** Returns the minimum time between Fetch requests, which is 0 unless the source is idle. */
-  long fetchIntervalMs() {
-    boolean isIdle =
-        !permanent
-            && watches.get() == 0
-            && nanoTime.getAsLong() - lastQueryNanos > QUERY_DEMAND.toNanos();
-    return isIdle ? idleIntervalMs : 0;
+  /** Returns the minimum time between the Fetch requests of a session, or 0 for the full rate. */
+  long fetchIntervalMs(int partitions) {
+    if (permanent || watches.get() > 0 || isRecent(lastReplicaReadNanos)) {
+      return 0;
+    }
+    return isRecent(lastQueryNanos)
+        ? Math.min(idleIntervalMs, partitions / PARTITIONS_PER_MS)
+        : idleIntervalMs;
+  }
+
+  private boolean isRecent(long nanos) {
+    return nanoTime.getAsLong() - nanos <= QUERY_DEMAND.toNanos();
   }
 }

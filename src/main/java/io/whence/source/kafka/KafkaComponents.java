@@ -288,7 +288,7 @@ final class KafkaComponents {
         name + suffix,
         clients,
         FetchLimits.fromClientSettings(options.client(), options.timing().request()),
-        purpose == DownloadPurpose.FOLLOW ? fetchDemand::fetchIntervalMs : () -> 0,
+        purpose == DownloadPurpose.FOLLOW ? fetchDemand::fetchIntervalMs : partitions -> 0,
         options.resources().threads(),
         downloads.countingListener(purpose, options.resources().events()));
   }

@@ -12,6 +12,7 @@ import io.whence.source.KafkaStatistics;
 import io.whence.source.MetadataCheck;
 import io.whence.source.ReplicaProgress;
 import io.whence.source.Replication;
+import io.whence.source.Replication.Demand;
 import io.whence.source.TopicChange;
 import io.whence.source.kafka.write.TopicChangeWaiter;
 import java.time.Duration;
@@ -59,8 +60,8 @@ record KafkaReplication(KafkaComponents components) implements Replication {
   }
 
   @Override
-  public void recordDemand(String topic, boolean failsIfStale) {
-    components.fetchDemand.recordQuery(failsIfStale);
+  public void recordDemand(String topic, Demand demand) {
+    components.fetchDemand.recordQuery(demand);
   }
 
   @Override

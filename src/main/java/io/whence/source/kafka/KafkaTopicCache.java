@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import com.google.common.base.Suppliers;
 import com.google.common.cache.CacheBuilder;
 import io.whence.cluster.Role;
 import io.whence.log.file.StorageFailures;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   private final ReleasedReplicas released;
   private volatile Roles roles = (topic, partition) -> Role.OWNER;
   private final Map<String, FollowedTopic> topics = new ConcurrentSkipListMap<>();
+  private volatile Supplier<List<FollowedPartition>> partitions = List::of;
   private volatile Map<String, WhenceException> failures = Map.of();
 
   /** The partition count of each topic in the first listing, or null until that listing arrives. */
@@ -173,8 +176,13 @@ final class KafkaTopicCache implements Indexer.Topics {
     deleteFailures.throwIfAny();
   }
 
+  /** Returns the same list until a topic changes. */
   @Override
   public List<FollowedPartition> partitions() {
+    return partitions.get();
+  }
+
+  private List<FollowedPartition> listPartitions() {
     return topics.values().stream().flatMap(topic -> topic.partitions().stream()).toList();
   }
 
@@ -309,10 +317,9 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   private void publish(String name, @Nullable FollowedTopic topic) {
-    if (topic == null) {
-      topics.remove(name);
-    } else {
-      topics.put(name, topic);
+    FollowedTopic previous = topic == null ? topics.remove(name) : topics.put(name, topic);
+    if (previous != topic) {
+      partitions = Suppliers.memoize(this::listPartitions);
     }
   }
 

@@ -15,7 +15,6 @@ import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.Follower;
 import io.whence.source.kafka.replica.ReplicaDirectories;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +33,7 @@ import java.util.stream.Stream;
  * KafkaTopicCache}.
  */
 final class ReplicaStore {
+  private static final LogConfig LOG_CONFIG = LogConfig.of(Map.of());
   private static final int CLOSING_THREADS = 8;
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
@@ -127,9 +127,7 @@ final class ReplicaStore {
 
   private FollowedPartition open(TopicPartition partition, TopicId id) throws IOException {
     Path path = ReplicaDirectories.path(directory, id, partition);
-    Files.createDirectories(path);
-    FollowedLog log =
-        FollowedLog.open(path, partition, LogConfig.of(Map.of()), environment, source, 0);
+    FollowedLog log = FollowedLog.open(path, partition, LOG_CONFIG, environment, source, 0);
     return replicaFactory.create(id, log);
   }
 
@@ -195,7 +193,7 @@ final class ReplicaStore {
 
   private static void closeAll(Queue<FollowedPartition> remaining, FirstFailure failures) {
     for (FollowedPartition next = remaining.poll(); next != null; next = remaining.poll()) {
-      failures.run(next.log()::close);
+      failures.run(next.log()::closeAtShutdown);
     }
   }
 }

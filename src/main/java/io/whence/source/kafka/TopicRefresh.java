@@ -130,7 +130,11 @@ final class TopicRefresh implements AutoCloseable {
         deletedTopics.recordTopicsAtStartup();
         scannedDirectory = true;
       }
-      topics.update(listing, task::isStopped);
+      if (initialized) {
+        topics.update(listing, task::isStopped);
+      } else {
+        startResolver.followTogether(() -> topics.update(listing, task::isStopped));
+      }
       if (task.isStopped()) {
         return;
       }

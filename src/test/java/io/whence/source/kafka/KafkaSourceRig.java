@@ -137,7 +137,7 @@ public final class KafkaSourceRig implements AutoCloseable {
         "idle",
         cluster.clients(),
         FetchLimits.DEFAULT,
-        () -> 0,
+        partitions -> 0,
         cluster.threads(),
         FetchEvents.NOOP);
   }

@@ -2,30 +2,27 @@ package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.BrokerClient;
-import io.whence.kafka.client.ProtocolVersions;
 import io.whence.kafka.protocol.fetch.PartitionFetchState.RequestedPartition;
 import io.whence.model.ErrorReason;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.FetchSessionHandler;
-import org.apache.kafka.clients.FetchSessionHandler.FetchRequestData;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,23 +37,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While no caller needs fresh replicas and all partitions have caught up, the delay lasts for
  * the longer <i>idle interval</i>.
+ *
+ * <p>Requests and responses visit only the partitions that are not {@linkplain
+ * PartitionFeed#settled settled}, so their cost follows the traffic.
  */
 final class BrokerFetchSession {
   private static final long NO_TIMEOUT_MS = Long.MAX_VALUE;
   private static final long CONNECT_POLL_MS = 20;
   private static final long DEMAND_POLL_MS = 25;
   private static final long RACK_SUSPENSION_MS = 30_000;
-  private static final int NO_REPLICA = -1;
-  private static final int MIN_BYTES = 1;
 
   private final FetcherContext context;
   private final BrokerClient client;
-  private final LogContext logContext;
-  private final FetchSessionHandler session;
+  private final IncrementalFetches session = new IncrementalFetches();
+  private final SessionClock clock;
   private final FetchBudget budget;
   private final FetchPacer pacer = new FetchPacer();
-  private final List<PartitionFetchState> partitions = new ArrayList<>();
-  private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
+  private final Set<PartitionFetchState> unsettled = new LinkedHashSet<>();
+  private final Set<PartitionFetchState> settled = new LinkedHashSet<>();
   private final Function<Node, BrokerFetchSession> sessionForBroker;
   private Node node;
   private long rackSuspendedUntilMs;
@@ -65,7 +63,7 @@ final class BrokerFetchSession {
   /** The number of responses that the worker thread has not finished processing. */
   private int pendingDeliveries;
 
-  private int firstPartitionIndex;
+  private int rotation;
 
   /** The end of the backoff after a failure. No Fetch is sent before this time. */
   private long notBeforeMs;
@@ -76,8 +74,8 @@ final class BrokerFetchSession {
   /** The end of the delay after a small response. Only expedited Fetches are sent before it. */
   private long pausedUntilMs;
 
-  /** The end of the idle interval. It applies only for as long as the fetcher stays idle. */
-  private long idleUntilMs;
+  /** The start of the idle interval, or empty if the next Fetch must not wait for it. */
+  private OptionalLong idleSinceMs = OptionalLong.empty();
 
   private boolean expediteRequested;
   private int failures;
@@ -90,7 +88,7 @@ final class BrokerFetchSession {
    * share the handler of the session.
    */
   private record InFlightFetch(
-      FetchSessionHandler handler,
+      IncrementalFetches handler,
       Map<TopicPartition, RequestedPartition> requestedPartitions,
       long sentNanos) {}
 
@@ -104,15 +102,18 @@ final class BrokerFetchSession {
     this.client = client;
     this.node = node;
     budget = new FetchBudget(context.limits());
-    logContext = new LogContext("[" + context.name() + ", broker " + node.id() + "] ");
-    session = new FetchSessionHandler(logContext, node.id());
+    clock = new SessionClock(context.nanos());
   }
 
   void add(PartitionFetchState state) {
     // An idle session does not reconnect, so a failure from before this point may be long over.
-    connectionFailureHandled |= partitions.isEmpty();
-    partitions.add(state);
-    idleUntilMs = 0;
+    connectionFailureHandled |= partitionCount() == 0;
+    unsettled.add(state);
+    idleSinceMs = OptionalLong.empty();
+  }
+
+  private int partitionCount() {
+    return unsettled.size() + settled.size();
   }
 
   /** Returns the failure that the session is backing off from, which can take a minute. */
@@ -121,7 +122,21 @@ final class BrokerFetchSession {
   }
 
   void remove(PartitionFetchState state) {
-    partitions.remove(state);
+    unsettle(state);
+    unsettled.remove(state);
+  }
+
+  /** Stops confirming a partition through the clock, before the clock next advances. */
+  void unsettle(PartitionFetchState state) {
+    if (settled.remove(state)) {
+      unsettled.add(state);
+      session.unsettle(state.partition());
+      state.feed().unsettled(clock);
+    }
+  }
+
+  private void unsettleAll() {
+    List.copyOf(settled).forEach(this::unsettle);
   }
 
   /** Updates the broker's address from new metadata. */
@@ -137,8 +152,16 @@ final class BrokerFetchSession {
     if (nowMs < notBeforeMs) {
       return notBeforeMs - nowMs;
     }
-    if (expediteRequested && nowMs < Math.max(pausedUntilMs, idleUntilMs)) {
-      // This also precedes the full Fetch that ends an idle interval early, which takes longer.
+    long idleUntilMs =
+        idleSinceMs.isEmpty()
+            ? 0
+            : idleSinceMs.getAsLong() + context.idleIntervalMs().applyAsLong(partitionCount());
+    boolean isPaused = nowMs < Math.max(pausedUntilMs, idleUntilMs);
+    if (expediteRequested && (isPaused || idleSinceMs.isPresent())) {
+      if (!isPaused) {
+        // One expedited Fetch may precede the slower regular one, but no more.
+        idleSinceMs = OptionalLong.empty();
+      }
       expedite(nowMs);
       if (inFlight != null) {
         return NO_TIMEOUT_MS;
@@ -147,7 +170,7 @@ final class BrokerFetchSession {
     if (nowMs < pausedUntilMs) {
       return pausedUntilMs - nowMs;
     }
-    if (nowMs < idleUntilMs && context.idleIntervalMs().getAsLong() > 0) {
+    if (nowMs < idleUntilMs) {
       return Math.min(DEMAND_POLL_MS, idleUntilMs - nowMs);
     }
     long waitMs = nextDueMs(nowMs);
@@ -164,8 +187,8 @@ final class BrokerFetchSession {
   }
 
   private long nextDueMs(long nowMs) {
-    long waitMs = NO_TIMEOUT_MS;
-    for (PartitionFetchState state : partitions) {
+    long waitMs = settled.isEmpty() ? NO_TIMEOUT_MS : 0;
+    for (PartitionFetchState state : unsettled) {
       waitMs = Math.min(waitMs, dueInMs(state, nowMs));
     }
     return waitMs;
@@ -234,7 +257,8 @@ final class BrokerFetchSession {
     context.events().brokerFailed(context.name(), node.id(), message);
     KafkaFault fault = new KafkaFault(reason, message);
     sessionFault = fault;
-    for (PartitionFetchState state : List.copyOf(partitions)) {
+    unsettleAll();
+    for (PartitionFetchState state : List.copyOf(unsettled)) {
       if (state.isLedBy(this)) {
         state.useLeader();
         state.report(fault);
@@ -245,34 +269,32 @@ final class BrokerFetchSession {
   }
 
   private void send(long nowMs) {
+    if (session.isFull()) {
+      unsettleAll();
+    }
+    List<PartitionFetchState> partitions = new ArrayList<>(unsettled);
     Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
     // Rotate the partitions, so that the same partition cannot fill every response if the broker
     // has not created a session.
-    firstPartitionIndex = (firstPartitionIndex + 1) % partitions.size();
-    for (int i = 0; i < partitions.size(); i++) {
-      PartitionFetchState state = partitions.get((firstPartitionIndex + i) % partitions.size());
+    Collections.rotate(partitions, --rotation);
+    for (PartitionFetchState state : partitions) {
       if (dueInMs(state, nowMs) == 0) {
         requestedPartitions.put(state.partition(), state.toRequestedPartition(this));
       }
     }
-    // Partitions that are not in this request are removed from the session.
-    sessionBounds.keySet().retainAll(requestedPartitions.keySet());
     send(session, requestedPartitions, waitMs(requestedPartitions), nowMs);
   }
 
   private void send(
-      FetchSessionHandler handler,
+      IncrementalFetches handler,
       Map<TopicPartition, RequestedPartition> requestedPartitions,
       int waitMs,
       long nowMs) {
-    var builder = handler.newBuilder(requestedPartitions.size(), false);
-    int partitionBytes = context.limits().partitionMaxBytes();
-    requestedPartitions.forEach(
-        (partition, requested) ->
-            builder.add(partition, requested.state().toPartitionData(requested, partitionBytes)));
     int maxBytes = FetchPacer.maxBytes(requestedPartitions.values(), budget.maxBytes());
     FetchRequest.Builder request =
-        fetchRequest(builder.build(), maxBytes, waitMs)
+        handler
+            .request(requestedPartitions, context.limits().partitionMaxBytes(), waitMs)
+            .setMaxBytes(maxBytes)
             .rackId(nowMs < rackSuspendedUntilMs ? "" : context.rack());
     if (handler != session) {
       request.metadata(FetchMetadata.LEGACY); // The broker must not create a second session.
@@ -291,13 +313,15 @@ final class BrokerFetchSession {
   private void expedite(long nowMs) {
     expediteRequested = false;
     Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
-    for (PartitionFetchState state : partitions) {
+    for (PartitionFetchState state : unsettled) {
       if (state.shouldExpediteFetch() && dueInMs(state, nowMs) == 0) {
         requestedPartitions.put(state.partition(), state.toRequestedPartition(this));
+      } else if (state.isAwaited()) {
+        idleSinceMs = OptionalLong.empty();
       }
     }
     if (!requestedPartitions.isEmpty() && connect(nowMs)) {
-      send(new FetchSessionHandler(logContext, node.id()), requestedPartitions, 0, nowMs);
+      send(new IncrementalFetches(), requestedPartitions, 0, nowMs);
     }
   }
 
@@ -308,7 +332,7 @@ final class BrokerFetchSession {
     }
     // Do not long-poll if a partition is new to the session: its log bounds (log start offset and
     // high watermark) are needed immediately.
-    return sessionBounds.keySet().containsAll(requestedPartitions.keySet())
+    return session.bounds().keySet().containsAll(requestedPartitions.keySet())
         ? context.limits().maxWaitMillis()
         : 0;
   }
@@ -319,16 +343,16 @@ final class BrokerFetchSession {
     // Do not count this disconnect again as a failed connection.
     connectionFailureHandled = response.wasDisconnected();
     if (response.authenticationException() != null) {
-      fetch.handler().handleError(response.authenticationException());
+      fetch.handler().restart();
       loginRejected(response.authenticationException(), nowMs);
     } else if (response.versionMismatch() != null) {
-      fetch.handler().handleError(response.versionMismatch());
+      fetch.handler().restart();
       notBeforeMs = nowMs + context.limits().backoff().authFailureDelay().toMillis();
       fail(
           ErrorReason.UNSUPPORTED,
           brokerName() + " is too old: Whence requires Fetch v12; upgrade to Kafka 2.8 or later");
     } else if (response.wasDisconnected()) {
-      fetch.handler().handleError(new DisconnectException());
+      fetch.handler().restart();
       disconnected(response, nowMs);
     } else {
       read((FetchResponse) response.responseBody(), response, fetch, nowMs);
@@ -374,48 +398,77 @@ final class BrokerFetchSession {
     // changed. The broker keeps the session and its cached log bounds, so the next unthrottled
     // response reports the changes.
     boolean emptyDueToQuota = body.throttleTimeMs() > 0 && body.data().responses().isEmpty();
-    if (!fetch.handler().handleResponse(body, version)
-        && !(emptyDueToQuota && body.error() == Errors.NONE)) {
+    var partitions = fetch.handler().accept(body, version);
+    if (partitions.isEmpty() && !(emptyDueToQuota && body.error() == Errors.NONE)) {
       // The session expired or is invalid. The next request starts a new one.
       retryLater(nowMs);
       return;
     }
     failures = 0;
     loginFailures = 0;
-    boolean expedited = fetch.handler() != session;
     FetchResponseReader reader =
-        new FetchResponseReader(
-            brokerName(), expedited ? new HashMap<>() : sessionBounds, fetch.sentNanos(), nowMs);
-    body.responseData(fetch.handler().sessionTopicNames(), version)
-        .forEach(
-            (partition, data) -> {
-              RequestedPartition requested = fetch.requestedPartitions().remove(partition);
-              if (requested != null) {
-                pacer.received(requested.state(), FetchResponse.recordsSize(data), nowMs);
-                reader.read(requested, data);
-              }
-            });
-    fetch
-        .requestedPartitions()
-        .values()
-        .forEach(emptyDueToQuota ? reader::throttled : reader::unchanged);
-    budget.received(reader.bytes(), response.requestLatencyMs());
-    long resumeMs = nowMs + context.limits().pauseMillis(reader.bytes(), partitions.size());
-    pausedUntilMs = expedited ? Math.min(pausedUntilMs, resumeMs) : resumeMs;
-    if (!expedited) {
-      idleUntilMs = idleUntilMs(reader.bytes(), nowMs - response.requestLatencyMs());
+        new FetchResponseReader(brokerName(), fetch.handler().bounds(), fetch.sentNanos(), nowMs);
+    if (emptyDueToQuota) {
+      fetch.requestedPartitions().values().forEach(reader::throttled);
+      if (fetch.handler() == session) {
+        settled.forEach(state -> reader.throttled(session.requested(state.partition())));
+        unsettleAll();
+      }
+    } else {
+      readPartitions(partitions.orElseThrow(), fetch, reader, nowMs);
     }
+    budget.received(reader.bytes(), response.requestLatencyMs());
+    pause(fetch, reader.bytes(), nowMs - response.requestLatencyMs(), nowMs);
     processResults(reader, body, receivedNanos - fetch.sentNanos(), nowMs);
   }
 
-  /** The interval starts with the request, so it adds nothing to a long poll that timed out. */
-  private long idleUntilMs(long responseBytes, long sentMs) {
-    long intervalMs = context.idleIntervalMs().getAsLong();
-    return intervalMs > 0
-            && context.limits().allowsIdlePause(responseBytes)
-            && partitions.stream().noneMatch(PartitionFetchState::hasBacklog)
-        ? sentMs + intervalMs
-        : 0;
+  private void readPartitions(
+      Map<TopicPartition, FetchResponseData.PartitionData> changed,
+      InFlightFetch fetch,
+      FetchResponseReader reader,
+      long nowMs) {
+    changed.forEach(
+        (partition, data) -> {
+          fetch.requestedPartitions().remove(partition);
+          RequestedPartition requested = fetch.handler().requested(partition);
+          unsettle(requested.state());
+          pacer.received(requested.state(), FetchResponse.recordsSize(data), nowMs);
+          reader.read(requested, data);
+        });
+    if (fetch.handler() != session) {
+      return;
+    }
+    reader.deliveries().add(() -> clock.advance(fetch.sentNanos(), context::nanos));
+    for (RequestedPartition requested : fetch.requestedPartitions().values()) {
+      reader.unchanged(requested);
+      PartitionFetchState state = requested.state();
+      if (session.bounds().containsKey(state.partition()) && state.canSettle(this, requested)) {
+        unsettled.remove(state);
+        settled.add(state);
+        session.settle(state.partition());
+        reader.deliver(state, feed -> feed.settled(clock));
+      }
+    }
+  }
+
+  private void pause(InFlightFetch fetch, long responseBytes, long sentMs, long nowMs) {
+    long resumeMs = nowMs + context.limits().pauseMillis(responseBytes, partitionCount());
+    if (fetch.handler() != session) {
+      pausedUntilMs = Math.min(pausedUntilMs, resumeMs);
+    } else {
+      pausedUntilMs = resumeMs;
+      // The interval starts with the request, so it adds nothing to a long poll that timed out.
+      idleSinceMs =
+          context.idleIntervalMs().applyAsLong(partitionCount()) > 0
+                  && context.limits().allowsIdlePause(responseBytes)
+                  && unsettled.stream().noneMatch(PartitionFetchState::hasBacklog)
+              ? OptionalLong.of(sentMs)
+              : OptionalLong.empty();
+    }
+    // A lookup that no expedited Fetch will serve must not wait for the idle interval.
+    if (!expediteRequested && unsettled.stream().anyMatch(PartitionFetchState::isAwaited)) {
+      idleSinceMs = OptionalLong.empty();
+    }
   }
 
   private void processResults(
@@ -452,17 +505,12 @@ final class BrokerFetchSession {
     if (inFlight != null) {
       return false;
     }
-    if (sessionClosed || session.sessionId() == 0 || !client.ready(node)) {
+    if (sessionClosed || !session.hasSessionId() || !client.ready(node)) {
       return true;
     }
     sessionClosed = true;
-    session.notifyClose();
     inFlight = new InFlightFetch(session, Map.of(), context.nanos());
-    client.send(
-        node,
-        fetchRequest(session.newBuilder().build(), budget.maxBytes(), 0),
-        budget.timeoutMs(),
-        response -> inFlight = null);
+    client.send(node, session.closeRequest(), budget.timeoutMs(), response -> inFlight = null);
     return false;
   }
 
@@ -472,25 +520,5 @@ final class BrokerFetchSession {
 
   private String brokerName() {
     return BrokerClient.describe(node);
-  }
-
-  /**
-   * Builds a READ_UNCOMMITTED request. The broker may wait up to {@code waitMs} for new records.
-   */
-  static FetchRequest.Builder fetchRequest(FetchRequestData data, int maxBytes, int waitMs) {
-    boolean byName = !data.canUseTopicIds();
-    return new FetchRequest.Builder(
-            ProtocolVersions.FETCH_BY_NAME,
-            byName ? ProtocolVersions.FETCH_BY_NAME : ProtocolVersions.newest(ApiKeys.FETCH),
-            NO_REPLICA,
-            NO_REPLICA,
-            waitMs,
-            MIN_BYTES,
-            data.toSend())
-        .isolationLevel(IsolationLevel.READ_UNCOMMITTED)
-        .setMaxBytes(maxBytes)
-        .metadata(data.metadata())
-        .removed(data.toForget())
-        .replaced(data.toReplace());
   }
 }

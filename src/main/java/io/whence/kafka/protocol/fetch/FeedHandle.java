@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * fetched records. The proxy runs each call to the feed on the {@link FeedWorker} thread. All
  * methods except {@link #remove} must be called from the I/O thread.
  *
- * <p>Invariants: the feed is not called after its removal. Each call has a <i>generation</i>, a
- * number that is incremented whenever the fetch position is reset. After a call throws, the
- * remaining calls of its generation are skipped. Consecutive queued fault reports are merged, so
- * that only the latest is delivered.
+ * <p>Invariants: after its removal, a feed receives only {@link PartitionFeed#unsettled}. Each call
+ * has a <i>generation</i>, a number that is incremented whenever the fetch position is reset. After
+ * a call throws, the remaining calls of its generation are skipped. Consecutive queued fault
+ * reports are merged, so that only the latest is delivered.
  */
 final class FeedHandle {
   /**
@@ -74,6 +74,15 @@ final class FeedHandle {
 
   long awaitedOffset() {
     return feed.awaitedOffset();
+  }
+
+  boolean canSettle() {
+    return feed.canSettle();
+  }
+
+  /** This call is never skipped, because the feed would appear fresh without being fetched. */
+  void unsettled(SessionClock clock) {
+    worker.submit(() -> feed.unsettled(clock));
   }
 
   boolean isFinished() {

@@ -77,6 +77,10 @@ final class FetchAssignment {
             });
   }
 
+  void unsettle(FeedHandle feed) {
+    find(feed).ifPresent(PartitionFetchState::unsettle);
+  }
+
   void onPosition(FeedHandle feed, int generation, FetchPosition position) {
     find(feed).ifPresent(state -> state.onPosition(generation, position));
   }

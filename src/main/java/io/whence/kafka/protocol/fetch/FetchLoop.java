@@ -5,6 +5,8 @@ import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.client.ProtocolVersions;
 import io.whence.model.ErrorReason;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -16,13 +18,14 @@ import org.jspecify.annotations.Nullable;
  * The I/O thread of a fetcher: it assigns partitions to leaders, sends Fetch requests and passes
  * the responses to the worker thread. After an unexpected failure, the loop closes the network
  * client and creates a new one after a backoff. Other threads may call only {@link #stop}, {@link
- * #expedite} and {@link #fetchesByName}.
+ * #unsettle}, {@link #expedite} and {@link #fetchesByName}.
  */
 final class FetchLoop implements Runnable {
   private final FetcherContext context;
   private final FetchAssignment assignment;
   private final Object signal = new Object();
   private final AtomicBoolean expediteRequested = new AtomicBoolean();
+  private final Queue<FeedHandle> toUnsettle = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
   private volatile boolean signalled;
   private volatile @Nullable BrokerClient client;
@@ -64,6 +67,11 @@ final class FetchLoop implements Runnable {
   void expedite() {
     expediteRequested.set(true);
     wakeup();
+  }
+
+  /** Takes effect before the next Fetch, without waking the I/O thread. */
+  void unsettle(FeedHandle feed) {
+    toUnsettle.add(feed);
   }
 
   private void wakeup() {
@@ -126,6 +134,9 @@ final class FetchLoop implements Runnable {
     assignment.assign(current, nowMs);
     if (expediteRequested.getAndSet(false)) {
       assignment.requestImmediateFetch();
+    }
+    for (FeedHandle feed = toUnsettle.poll(); feed != null; feed = toUnsettle.poll()) {
+      assignment.unsettle(feed);
     }
     current.poll(assignment.fetch(nowMs));
     Optional<AuthenticationException> rejection = current.getAndClearLoginFailure();

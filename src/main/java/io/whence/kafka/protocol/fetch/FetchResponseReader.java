@@ -215,7 +215,7 @@ final class FetchResponseReader {
     deliveries.add(state.feed().positionTask(generation));
   }
 
-  private void deliver(PartitionFetchState state, Consumer<PartitionFeed> call) {
+  void deliver(PartitionFetchState state, Consumer<PartitionFeed> call) {
     deliveries.add(state.feed().deliveryTask(state.generation(), call));
   }
 

@@ -1,7 +1,7 @@
 package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.client.Connector;
-import java.util.function.LongSupplier;
+import java.util.function.IntToLongFunction;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 
 /**
@@ -15,7 +15,7 @@ record FetcherContext(
     String name,
     Connector connector,
     FetchLimits limits,
-    LongSupplier idleIntervalMs,
+    IntToLongFunction idleIntervalMs,
     FetchEvents events,
     FeedWorker worker,
     FetcherInbox inbox) {

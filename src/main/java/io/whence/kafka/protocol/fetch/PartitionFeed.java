@@ -46,6 +46,23 @@ public interface PartitionFeed {
   void unchanged(FetchedBounds bounds);
 
   /**
+   * Returns whether more calls of {@link #unchanged} would only update the feed's staleness. Called
+   * by the I/O thread; must not block.
+   */
+  default boolean canSettle() {
+    return false;
+  }
+
+  /**
+   * Reports that the partition is now <i>settled</i>: instead of calling {@link #unchanged}, the
+   * fetcher advances the clock, until it calls {@link #unsettled}.
+   */
+  default void settled(SessionClock clock) {}
+
+  /** Reports that later times of the clock do not apply to this partition. Must not throw. */
+  default void unsettled(SessionClock clock) {}
+
+  /**
    * Reports that the local log has diverged from the leader's. The feed must truncate the local log
    * to {@code endOffset} or to the end offset of {@code leaderEpoch} in the local log, whichever is
    * lower. The fetcher then reads the position again, and may report another divergence.
@@ -99,10 +116,12 @@ public interface PartitionFeed {
   }
 
   /**
-   * Sets the callback that the feed can run to make the fetcher check {@link #awaitedOffset} again.
-   * Called before the first fetch, from any thread.
+   * Sets callbacks that do not block. Called before the first fetch, from any thread.
+   *
+   * @param unsettle makes the fetcher visit a settled partition again
+   * @param wakeup makes the fetcher check {@link #awaitedOffset} of the unsettled partitions
    */
-  default void setFetcherWakeup(Runnable wakeup) {}
+  default void setFetcherCallbacks(Runnable unsettle, Runnable wakeup) {}
 
   /**
    * Returns whether the feed will never need another fetch. Called by the I/O thread; must not

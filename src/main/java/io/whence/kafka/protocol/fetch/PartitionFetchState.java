@@ -112,6 +112,7 @@ final class PartitionFetchState {
     if (leaderBounds.leaderEpoch() != epoch.orElse(-1)) {
       return;
     }
+    unsettle();
     ReadReplica current = replica;
     if (current == null || current.follower() != follower) {
       useLeader();
@@ -167,6 +168,24 @@ final class PartitionFetchState {
     return backlog && fault == null;
   }
 
+  /** Returns whether a leader's "unchanged" response to {@code requested} leaves nothing to do. */
+  boolean canSettle(BrokerFetchSession session, RequestedPartition requested) {
+    return isLedBy(session)
+        && requested.isCurrent()
+        && requested.replica() == null
+        && requested.leaderEpoch() == epoch.orElse(-1)
+        && replica == null
+        && fault == null
+        && !backlog
+        && feed.canSettle();
+  }
+
+  void unsettle() {
+    if (broker != null) {
+      broker.unsettle(this);
+    }
+  }
+
   void unassign() {
     useLeader();
     if (broker != null) {
@@ -194,6 +213,7 @@ final class PartitionFetchState {
 
   /** Discards the position and starts a new generation. The feed must supply the new position. */
   void invalidatePosition() {
+    unsettle();
     generation++;
     position = null;
     positionRequested = false;
@@ -243,7 +263,11 @@ final class PartitionFetchState {
       return false;
     }
     expeditedOffset = awaited;
-    return replica == null && position != null && position.nextOffset() < awaited;
+    return replica == null && isAwaited();
+  }
+
+  boolean isAwaited() {
+    return position != null && position.nextOffset() < feed.awaitedOffset();
   }
 
   /** Returns this partition's entry for a Fetch request to the leader. */
@@ -275,6 +299,7 @@ final class PartitionFetchState {
   /** Records a successful fetch and clears any fault. */
   void advance(FetchPosition next, long highWatermark) {
     stalled = next.nextOffset() < highWatermark && (stalled || next.equals(position));
+    unsettle();
     position = next;
     backlog = next.nextOffset() < highWatermark;
     failures = 0;
@@ -293,6 +318,7 @@ final class PartitionFetchState {
   /** Delays the next fetch or position request. */
   void delay(RetryDelay retryDelay, long nowMs) {
     useLeader();
+    unsettle();
     failures++;
 
     FetchBackoff backoff = context.limits().backoff();
@@ -309,6 +335,7 @@ final class PartitionFetchState {
   /** Reports a fault to the feed, unless it repeats the current fault. */
   void report(KafkaFault failure) {
     if (!failure.equals(fault)) {
+      unsettle();
       fault = failure;
       context.events().partitionFailed(context.name(), feed.partition(), failure);
       feed.failed(failure);

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
+import java.util.function.IntToLongFunction;
 
 /**
  * Replicates a set of partitions from one Kafka cluster over dedicated connections. An I/O thread
@@ -46,15 +46,16 @@ public final class ReplicaFetcher implements AutoCloseable {
    * Starts a fetcher with no partitions, without waiting for a broker connection.
    *
    * @param name the fetcher's name in events, and the suffix of its client ID
-   * @param idleIntervalMs returns the minimum time between Fetch requests for partitions that have
-   *     caught up, or 0 for the full rate. The I/O thread polls it, so it must not block.
+   * @param idleIntervalMs maps a session's partition count to the minimum time between its Fetch
+   *     requests once they have caught up, or 0 for the full rate. The I/O thread polls it, so it
+   *     must not block.
    * @throws IllegalArgumentException if a client setting is invalid
    */
   public static ReplicaFetcher start(
       String name,
       ClientFactory clients,
       FetchLimits limits,
-      LongSupplier idleIntervalMs,
+      IntToLongFunction idleIntervalMs,
       ThreadFactory threads,
       FetchEvents events) {
     Connector connector = clients.connector(name, limits.timeout(), limits.clientDefaults());
@@ -80,7 +81,7 @@ public final class ReplicaFetcher implements AutoCloseable {
     if (feeds.putIfAbsent(feed.partition(), handle) != null) {
       throw new IllegalStateException(feed.partition() + " is already being fetched");
     }
-    feed.setFetcherWakeup(loop::expedite);
+    feed.setFetcherCallbacks(() -> loop.unsettle(handle), loop::expedite);
     context.inbox().post(() -> loop.assignment().addPartition(handle));
   }
 

@@ -32,6 +32,9 @@ public final class CleanupPolicies {
   /** The error message for each topic whose policy could not be read, by topic name. */
   private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
+  /** The replicas of the last poll, if all of them have been polled. */
+  private List<FollowedPartition> lastComplete = List.of();
+
   private long lastFullPollNanos = System.nanoTime();
 
   public CleanupPolicies(KafkaAdmin admin, Duration interval) {
@@ -52,7 +55,10 @@ public final class CleanupPolicies {
       compactedByTopic
           .keySet()
           .retainAll(replicas.stream().map(FollowedPartition::topicId).collect(Collectors.toSet()));
+    } else if (replicas.equals(lastComplete)) {
+      return;
     }
+    lastComplete = List.of();
     List<FollowedPartition> due =
         replicas.stream().filter(r -> !polledReplicas.contains(r)).toList();
     var configs = admin.await(admin.configs(topicNames(due), admin.timeout()));
@@ -61,6 +67,9 @@ public final class CleanupPolicies {
     configs.failures().forEach((topic, cause) -> failures.put(topic, KafkaFailureText.of(cause)));
     FirstFailure failure = new FirstFailure();
     due.forEach(replica -> failure.run(() -> apply(configs, replica, nowNanos)));
+    if (polledReplicas.containsAll(due)) {
+      lastComplete = replicas;
+    }
     try {
       failure.throwIfAny();
     } catch (IOException e) {

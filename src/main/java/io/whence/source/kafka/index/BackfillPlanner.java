@@ -98,7 +98,7 @@ public final class BackfillPlanner {
             indexDemand.fromMs(partition.topicId()));
   }
 
-  private boolean isUnchecked(FollowedPartition partition) {
+  boolean isUnchecked(FollowedPartition partition) {
     return result(partition) == null;
   }
 

@@ -213,6 +213,10 @@ public final class Backfills {
     return fetcher;
   }
 
+  boolean isFinished(FollowedPartition partition) {
+    return partition.isCaughtUp() && !isActive(partition) && !planner.isUnchecked(partition);
+  }
+
   boolean isActive(FollowedPartition partition) {
     return ranges.containsKey(partition);
   }

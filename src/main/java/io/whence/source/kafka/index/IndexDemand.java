@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -213,6 +214,15 @@ public final class IndexDemand {
     return demand != null
         && !demand.pinned
         && demand.backfilledBytes.get() >= limits.onDemand().maxBackfillBytes();
+  }
+
+  /** The part of a topic's demand that decides its backfill. */
+  record BackfillTarget(TopicId topic, long requestedMs, boolean limitReached) {}
+
+  List<BackfillTarget> backfillTargets() {
+    return topics.keySet().stream()
+        .map(topic -> new BackfillTarget(topic, requestedMs(topic), isBackfillLimitReached(topic)))
+        .toList();
   }
 
   long requestedMs(TopicId topic) {

@@ -1,9 +1,11 @@
 package io.whence.source.kafka.index;
 
 import io.whence.kafka.BackgroundTask;
+import io.whence.kafka.Deadline;
 import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
+import io.whence.model.ScanInterval;
 import io.whence.model.TopicId;
 import io.whence.source.IndexProgress;
 import io.whence.source.ReplicaProgress;
@@ -24,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the replicas consistent with the {@link IndexDemand}, which specifies the topics to index
@@ -53,6 +56,15 @@ public final class Indexer {
 
   /** The retention cutoff last applied to each partition. */
   private final Map<FollowedPartition, Long> cutoffs = new HashMap<>();
+
+  /** The inputs of the last scan, if it left nothing to do. */
+  private @Nullable ScanInputs finishedInputs;
+
+  /** A routine scan applies retention and notices truncations. */
+  private Deadline nextRoutineScan = Deadline.in(Duration.ZERO);
+
+  private record ScanInputs(
+      List<FollowedPartition> replicas, List<IndexDemand.BackfillTarget> targets) {}
 
   /** The topics of a source. */
   public interface Topics {
@@ -141,7 +153,18 @@ public final class Indexer {
       }
       watches.update(topics, demand, onDemand.queries());
     }
-    Set<FollowedPartition> partitions = new LinkedHashSet<>(topics.partitions());
+    ScanInputs inputs = new ScanInputs(topics.partitions(), demand.backfillTargets());
+    if (!inputs.equals(finishedInputs) || nextRoutineScan.isExpired()) {
+      finishedInputs = null;
+      nextRoutineScan = Deadline.in(ScanInterval.of(Duration.ZERO, inputs.replicas.size()));
+      scan(new LinkedHashSet<>(inputs.replicas));
+      if (inputs.replicas.stream().allMatch(backfills::isFinished)) {
+        finishedInputs = inputs;
+      }
+    }
+  }
+
+  private void scan(Set<FollowedPartition> partitions) {
     catchUpMeters
         .keySet()
         .removeIf(partition -> partition.isCaughtUp() || !partitions.contains(partition));

@@ -5,6 +5,7 @@ import io.whence.kafka.KafkaFault;
 import io.whence.kafka.protocol.fetch.FetchPosition;
 import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.kafka.protocol.fetch.PartitionFeed;
+import io.whence.kafka.protocol.fetch.SessionClock;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowPosition;
@@ -70,6 +71,8 @@ public final class FollowedPartition implements PartitionFeed {
 
   private volatile long awaitedOffset = -1;
   private volatile Runnable fetcherWakeup = () -> {};
+  private volatile Runnable unsettle = () -> {};
+  private final Runnable recoveryListener;
 
   /** The first high watermark seen since startup. */
   private volatile long initialHighWatermark = Long.MAX_VALUE;
@@ -107,6 +110,7 @@ public final class FollowedPartition implements PartitionFeed {
     this.catchUpLimit = catchUpLimit;
     this.backlogOnly = backlogOnly;
     this.log = log;
+    this.recoveryListener = log::notifyWatchers;
     this.resetOffsetLookup = resetOffsetLookup;
     this.state = new ReplicaState(log.snapshot(), maxStaleness);
     this.compaction = new CompactionStatus(log, state);
@@ -396,21 +400,50 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * Returns whether the same bounds were applied recently and can be skipped. On a busy broker,
-   * every Fetch response confirms the bounds of all idle partitions. Applying the bounds to every
-   * idle log each time would cost more than storing the fetched records, so unchanged bounds are
-   * applied only a few times a second. They cannot be skipped entirely, because the log counts
-   * these updates to decide when to stop waiting for a missing transaction marker.
+   * Returns whether the same bounds were applied recently and can be skipped, which spares idle
+   * partitions that cannot settle. They cannot be skipped entirely, because the log counts these
+   * updates to decide when to stop waiting for a missing transaction marker.
    */
   private boolean isRecentlyApplied(FetchedBounds lastBounds) {
     FetchedBounds applied = state.bounds();
     return applied != null
         && lastBounds.asOfNanos() - applied.asOfNanos() < REAPPLY_NANOS
         && lastBounds.isSameAs(applied)
-        && state.fault == null
+        && isInSyncWith(lastBounds);
+  }
+
+  private boolean isInSyncWith(FetchedBounds lastBounds) {
+    return state.fault == null
         && !throttled
         && state.isCaughtUp()
         && state.hasReached(lastBounds.highWatermark(), lastBounds.leaderEpoch());
+  }
+
+  /** A log that lacks a transaction marker needs further responses to end that transaction. */
+  @Override
+  public boolean canSettle() {
+    FetchedBounds applied = state.bounds();
+    return applied != null
+        && isInSyncWith(applied)
+        && log.snapshot().lastStableOffset() >= applied.lastStableOffset()
+        && awaitedEnds.isEmpty();
+  }
+
+  @Override
+  public void settled(SessionClock clock) {
+    // The I/O thread's check may have preceded the delivery of an earlier response.
+    if (canSettle()) {
+      clock.addRecoveryListener(recoveryListener, state.maxStalenessMs());
+      state.settle(clock);
+    } else {
+      unsettle.run();
+    }
+  }
+
+  @Override
+  public void unsettled(SessionClock clock) {
+    state.unsettle(clock);
+    clock.removeRecoveryListener(recoveryListener);
   }
 
   @Override
@@ -419,7 +452,8 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   @Override
-  public void setFetcherWakeup(Runnable wakeup) {
+  public void setFetcherCallbacks(Runnable unsettle, Runnable wakeup) {
+    this.unsettle = unsettle;
     fetcherWakeup = wakeup;
   }
 
@@ -436,6 +470,7 @@ public final class FollowedPartition implements PartitionFeed {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     awaitedEnds.put(reached, end);
     awaitedOffset = end.offset();
+    unsettle.run();
     var unused = reached.thenRun(() -> awaitedEnds.remove(reached));
     completeIfReached(reached, end);
     return reached;
@@ -536,6 +571,7 @@ public final class FollowedPartition implements PartitionFeed {
       failingSinceNanos = System.nanoTime();
     }
     state.fault = newFault;
+    unsettle.run(); // The next successful Fetch must clear the fault.
   }
 
   /**

@@ -2,6 +2,7 @@ package io.whence.source.kafka.replica;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.protocol.fetch.FetchedBounds;
+import io.whence.kafka.protocol.fetch.SessionClock;
 import io.whence.log.LogSnapshot;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -30,6 +31,9 @@ final class ReplicaState {
 
   /** When the replica last had all of the leader's records; valid once it has caught up. */
   private volatile long asOfNanos;
+
+  /** Confirms the replica while it is settled. Many replicas share it, so it is rarely a miss. */
+  private volatile @Nullable SessionClock clock;
 
   private volatile boolean caughtUp;
   private volatile int truncations;
@@ -123,7 +127,28 @@ final class ReplicaState {
   }
 
   long stalenessMs(long nowNanos) {
-    return ageMs(asOfNanos, nowNanos);
+    return ageMs(confirmedNanos(), nowNanos);
+  }
+
+  private long confirmedNanos() {
+    SessionClock shared = clock;
+    if (shared == null) {
+      return asOfNanos;
+    }
+    long sharedNanos = shared.asOfNanos();
+    // If the replica was unsettled meanwhile, that time may be from a response with new records.
+    return clock == shared && sharedNanos - asOfNanos > 0 ? sharedNanos : asOfNanos;
+  }
+
+  void settle(SessionClock shared) {
+    clock = shared;
+  }
+
+  void unsettle(SessionClock shared) {
+    if (clock == shared) {
+      var unused = confirm(shared.asOfNanos());
+      clock = null;
+    }
   }
 
   long maxStalenessMs() {
@@ -162,13 +187,14 @@ final class ReplicaState {
    * @return the time of the previous confirmation, or {@code nanos} if nothing changed
    */
   long confirm(long nanos) {
-    long previousNanos;
+    long previousNanos = confirmedNanos();
+    long ownNanos;
     do {
-      previousNanos = asOfNanos;
-      if (!caughtUp || nanos - previousNanos <= 0) {
+      ownNanos = asOfNanos;
+      if (!caughtUp || nanos - ownNanos <= 0) {
         return nanos;
       }
-    } while (!AS_OF_NANOS.compareAndSet(this, previousNanos, nanos));
+    } while (!AS_OF_NANOS.compareAndSet(this, ownNanos, nanos));
     return previousNanos;
   }
 

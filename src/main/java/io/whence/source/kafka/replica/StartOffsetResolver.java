@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,12 @@ public final class StartOffsetResolver implements Follower {
   @GuardedBy("this")
   private final Set<FollowedPartition> inFlight = new HashSet<>();
 
+  @GuardedBy("this")
+  private final Set<FollowedPartition> batched = new LinkedHashSet<>();
+
+  @GuardedBy("this")
+  private boolean batching;
+
   /** {@code executor} runs the response handlers, which access files. */
   public StartOffsetResolver(
       Leaders leaders, StartOffsets startOffsets, Follower fetchers, Executor executor) {
@@ -52,12 +59,34 @@ public final class StartOffsetResolver implements Follower {
 
   @Override
   public void follow(FollowedPartition partition) {
-    if (partition.needsStartOffset()) {
-      synchronized (this) {
+    boolean needsStartOffset = partition.needsStartOffset();
+    synchronized (this) {
+      if (needsStartOffset) {
         waiting.add(partition);
+      } else if (batching) {
+        batched.add(partition);
+      } else {
+        fetchers.follow(partition);
       }
-    } else {
-      fetchers.follow(partition);
+    }
+  }
+
+  /**
+   * Passes on the partitions that {@code opening} follows only when it ends. A fetcher would
+   * otherwise request the metadata of all its topics again for each new one.
+   */
+  public void followTogether(Runnable opening) {
+    synchronized (this) {
+      batching = true;
+    }
+    try {
+      opening.run();
+    } finally {
+      synchronized (this) {
+        batching = false;
+        batched.forEach(fetchers::follow);
+        batched.clear();
+      }
     }
   }
 
@@ -65,6 +94,7 @@ public final class StartOffsetResolver implements Follower {
   public void unfollow(FollowedPartition partition) {
     synchronized (this) {
       waiting.remove(partition);
+      batched.remove(partition);
     }
     fetchers.unfollow(partition);
   }
@@ -74,6 +104,7 @@ public final class StartOffsetResolver implements Follower {
    */
   public synchronized void close() {
     waiting.clear();
+    batched.clear();
   }
 
   /** Looks up the start offsets of the waiting partitions. Does not block. */

@@ -58,7 +58,7 @@ class ExpeditedFetchTest {
     }
 
     @Override
-    public void setFetcherWakeup(Runnable action) {
+    public void setFetcherCallbacks(Runnable unsettle, Runnable action) {
       wakeup = action;
     }
   }
@@ -78,7 +78,7 @@ class ExpeditedFetchTest {
                     "max.partition.fetch.bytes",
                     PARTITION_MAX_BYTES),
                 Duration.ZERO),
-            idleIntervalMs::get,
+            partitions -> idleIntervalMs.get(),
             task -> threads.next().newThread(task),
             events);
     cluster.addBarrier(() -> fetcher.whenDelivered().toCompletableFuture().join());
@@ -197,6 +197,18 @@ class ExpeditedFetchTest {
     idleIntervalMs.set(0);
 
     assertThat(cluster.runUntil(() -> feed.nextOffset() == 3)).isLessThan(Duration.ofMillis(50));
+  }
+
+  @Test
+  void confirmationThatTheExpeditedFetchDoesNotSatisfy_endsTheIdleInterval() {
+    beginIdleInterval();
+    feed.await(4);
+    cluster.runUntil(() -> feed.nextOffset() == 3);
+
+    log.append(1);
+
+    assertThat(cluster.runUntil(() -> feed.nextOffset() == 4))
+        .isLessThan(IDLE_INTERVAL.dividedBy(2));
   }
 
   @Test

@@ -40,7 +40,7 @@ class FetchResponseReaderTest {
           "test",
           new ScriptedCluster(1).clients().connector("test", Duration.ofSeconds(5)),
           FetchLimits.DEFAULT,
-          () -> 0,
+          partitions -> 0,
           FetchEvents.NOOP,
           worker,
           new FetcherInbox());

@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.kafka.TopicIds;
 import io.whence.model.TopicId;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.FetchSessionHandler;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.utils.internals.LogContext;
 import org.junit.jupiter.api.Test;
 
 class FetchVersionTest {
@@ -21,11 +18,7 @@ class FetchVersionTest {
   }
 
   private static FetchRequest.Builder request(TopicId id) {
-    var session = new FetchSessionHandler(new LogContext(), 1).newBuilder();
-    session.add(
-        new TopicPartition("orders", 0),
-        new FetchRequest.PartitionData(TopicIds.toKafka(id), 0, -1, 1, Optional.empty()));
-    return BrokerFetchSession.fetchRequest(session.build(), 1, 0);
+    return IncrementalFetches.builder(Map.of(), Set.of(TopicIds.toKafka(id)), 0);
   }
 
   @Test

@@ -21,7 +21,7 @@ public final class ScriptedFetcher {
             "test",
             clients,
             FetchLimits.DEFAULT,
-            () -> 0,
+            partitions -> 0,
             task -> threads.next().newThread(task),
             events);
     cluster.addBarrier(() -> fetcher.whenDelivered().toCompletableFuture().join());

@@ -43,7 +43,8 @@ final class TestFetcher implements AutoCloseable {
           return thread;
         };
     replicas =
-        ReplicaFetcher.start("test", new ClientFactory(config), limits, () -> 0, factory, events);
+        ReplicaFetcher.start(
+            "test", new ClientFactory(config), limits, partitions -> 0, factory, events);
   }
 
   static TestFetcher start(String bootstrapServers) {

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.protocol.fetch.FetchedBounds;
+import io.whence.kafka.protocol.fetch.SessionClock;
+import io.whence.kafka.protocol.fetch.TestClocks;
 import io.whence.log.file.LogEvents;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.kafka.KafkaSourceRig;
 import io.whence.testkit.BatchBuilder;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +122,46 @@ class FollowedPartitionTest {
     assertThat(idleReplica.state().stalenessMs(old + 140_000_000))
         .as("the replica is behind")
         .isEqualTo(20);
+  }
+
+  @Test
+  void settledReplica_takesItsStalenessFromTheClockUntilItIsUnsettled() {
+    long minute = TimeUnit.MINUTES.toNanos(1);
+    long start = System.nanoTime();
+    SessionClock clock = TestClocks.at(start);
+    AtomicInteger notifications = new AtomicInteger();
+    partition.log().watch(1_000, notifications::incrementAndGet);
+    partition.settled(clock);
+
+    TestClocks.advance(clock, start + minute);
+    assertThat(partition.state().stalenessMs(start + minute)).isZero();
+    assertThat(notifications).as("it was too stale before").hasValue(1);
+
+    partition.unsettled(clock);
+    TestClocks.advance(clock, start + 2 * minute);
+    assertThat(partition.state().stalenessMs(start + 2 * minute)).isEqualTo(60_000);
+    assertThat(notifications).hasValue(1);
+  }
+
+  @Test
+  void replicaThatIsBehind_ignoresTheClockAndAsksForMoreFetches() {
+    AtomicInteger unsettles = new AtomicInteger();
+    partition.setFetcherCallbacks(unsettles::incrementAndGet, () -> {});
+    long later = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    partition.unchanged(new FetchedBounds(0, 5, 3, 0, System.nanoTime()));
+
+    partition.settled(TestClocks.at(later));
+
+    assertThat(partition.state().stalenessMs(later)).isGreaterThanOrEqualTo(60_000);
+    assertThat(unsettles).hasValue(1);
+  }
+
+  @Test
+  void shutdown_keepsAShortTailWithoutWritingIndexes() throws IOException {
+    partition.log().closeAtShutdown();
+
+    assertThat(partition.log().directory()).isDirectoryNotContaining("glob:**.timeline");
+    assertThat(replicas.make(NAME).log().snapshot().highWatermark()).isEqualTo(3);
   }
 
   @Test

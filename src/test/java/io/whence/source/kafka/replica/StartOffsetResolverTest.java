@@ -70,6 +70,23 @@ class StartOffsetResolverTest {
   }
 
   @Test
+  void followTogether_passesOnTheRemainingPartitionsAtTheEnd() {
+    StartPoint point = new StartPoint.Earliest();
+    StartOffsetResolver resolver = newResolver(point);
+    FollowedPartition kept = partition(A, point);
+    FollowedPartition closed = partition(B, point);
+
+    resolver.followTogether(
+        () -> {
+          List.of(kept, closed).forEach(resolver::follow);
+          resolver.unfollow(closed);
+          assertThat(followed).isEmpty();
+        });
+
+    assertThat(followed).containsExactly(kept);
+  }
+
+  @Test
   void startPointIsLatest_beginsFetchingAtTheLogEnd() {
     StartPoint point = new StartPoint.Latest();
     leaders.log(A).add(1, 2, 3);
