@@ -976,6 +976,9 @@
                   <arg>java</arg>
                   <!-- Exit, so that a supervisor restarts the server. -->
                   <arg>-XX:+ExitOnOutOfMemoryError</arg>
+                  <arg>-XX:FreqInlineSize=75</arg>
+                  <arg>-XX:InlineSmallCode=1000</arg>
+                  <arg>-XX:MaxInlineLevel=9</arg>
                   <arg>-XX:+UseG1GC</arg>
                   <!-- Ignored if it is missing or from another Java version. -->
                   <arg>-XX:AOTCache=/app/whence.aot</arg>

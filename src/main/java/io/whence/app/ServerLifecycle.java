@@ -64,7 +64,7 @@ class ServerLifecycle {
     this.watches = watches;
   }
 
-  void onStart(@Observes StartupEvent event, LookupWarmUp warmUp, HttpApiServer http) {
+  void onStart(@Observes StartupEvent event, WarmUp warmUp, HttpApiServer http) {
     health.markStarting();
     CallErrors.setLateFailureHandler(
         failure -> LOG.error("an error occurred in a call that had already completed", failure));

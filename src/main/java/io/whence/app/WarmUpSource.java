@@ -1,17 +1,25 @@
 package io.whence.app;
 
+import io.smallrye.mutiny.Uni;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
+import io.whence.source.MetadataCheck;
 import io.whence.source.PartitionLogs;
+import io.whence.source.Replication;
 import io.whence.source.SourceKind;
 import io.whence.source.TopicInfo;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Wraps a source for the lookups that warm up the JVM at startup. These lookups run the same code
- * as a client request with default options, except that they do not ask the partition leader
- * whether it has newer records. The results may be stale and must be discarded.
+ * Wraps a source for the lookups that warm up the JVM at startup. They check metadata and confirm
+ * log ends as a client's do, but they search no broker, and neither start an index nor keep one
+ * from expiring.
  */
-record WarmUpSource(LogSource source) implements LogSource {
+record WarmUpSource(LogSource source) implements LogSource, Replication {
   @Override
   public String name() {
     return source.name();
@@ -50,6 +58,23 @@ record WarmUpSource(LogSource source) implements LogSource {
   @Override
   public PartitionLogs logs(String topic) {
     return source.logs(topic);
+  }
+
+  @Override
+  public Replication replication() {
+    return this;
+  }
+
+  @Override
+  public Uni<Map<String, WhenceException>> checkTopics(
+      Collection<String> topics, MetadataCheck check, BrokerWait wait) {
+    return source.replication().checkTopics(topics, check, wait.withoutRetries());
+  }
+
+  @Override
+  public Uni<Map<TopicPartition, WhenceException>> catchUp(
+      Collection<TopicPartition> partitions, BrokerWait wait) {
+    return source.replication().catchUp(partitions, wait.withoutRetries());
   }
 
   @Override

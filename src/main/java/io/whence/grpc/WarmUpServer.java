@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
@@ -15,28 +16,20 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.whence.service.Operations;
 import io.whence.service.call.Dispatcher;
-import io.whence.v1.LatestPosition;
-import io.whence.v1.Position;
-import io.whence.v1.ResolveTimestampRequest;
-import io.whence.v1.ResolverServiceGrpc;
-import io.whence.v1.TimePoint;
-import io.whence.v1.TimestampQuery;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A temporary gRPC server and client, used at startup so that the JIT warm-up also covers the
- * transport code. The server has no access control, so it rejects every call that lacks a random
- * secret shared only with this client. Not thread-safe.
+ * A temporary gRPC server, used at startup so that the JIT warm-up also covers the transport code.
+ * The server has no access control, so it rejects every call that lacks a random secret shared only
+ * with its clients. Thread-safe.
  */
 public final class WarmUpServer implements AutoCloseable {
   private static final Metadata.Key<String> SECRET =
@@ -46,12 +39,11 @@ public final class WarmUpServer implements AutoCloseable {
    * The client reconnects after this many calls, to also warm up the code that accepts a
    * connection.
    */
-  private static final int CALLS_PER_CONNECTION = 200;
+  private static final int CALLS_PER_CONNECTION = 100;
 
   private final String secret = UUID.randomUUID().toString();
   private final Server server;
   private final Supplier<ManagedChannel> channelFactory;
-  private @Nullable ManagedChannel channel;
 
   public WarmUpServer(
       Dispatcher dispatcher,
@@ -67,6 +59,8 @@ public final class WarmUpServer implements AutoCloseable {
             .addService(
                 SafeParsing.of(
                     new ResolverGrpcService(dispatcher, operations, streams).bindService()))
+            .addService(
+                SafeParsing.of(new GroupOffsetsGrpcService(dispatcher, operations).bindService()))
             .build()
             .start();
     Metadata headers = new Metadata();
@@ -92,75 +86,40 @@ public final class WarmUpServer implements AutoCloseable {
     return new ServerCall.Listener<>() {};
   }
 
-  /**
-   * Sends one warm-up lookup. Depending on {@code callNumber}, the requested timestamp is near the
-   * oldest or the newest record, because recent and old records use different index code. The
-   * response is not decoded, because a production server never runs the decoding code.
-   */
-  public void resolve(
-      String source,
-      String topic,
-      List<Integer> partitions,
-      long oldestMs,
-      long newestMs,
-      int callNumber) {
-    long distanceMs = 1L << callNumber % 17;
-    long timeMs =
-        callNumber % 11 < 5
-            ? newestMs + 2 - distanceMs
-            : Math.min(oldestMs - 2 + distanceMs, newestMs);
-    ResolveTimestampRequest request = request(source, topic, partitions, timeMs, callNumber);
-    var method = ResolverServiceGrpc.getResolveTimestampMethod();
-    var methodWithoutDecoding =
-        method.toBuilder(
-                method.getRequestMarshaller(), ProtoUtils.marshaller(Empty.getDefaultInstance()))
-            .build();
-    if (channel == null || callNumber % CALLS_PER_CONNECTION == 0) {
-      disconnect();
-      channel = channelFactory.get();
+  public Client newClient() {
+    return new Client();
+  }
+
+  /** One connection at a time. Not thread-safe. */
+  public final class Client implements AutoCloseable {
+    private ManagedChannel channel = channelFactory.get();
+    private int calls;
+
+    /** Sends a call. The response is not decoded, because a server never runs that code. */
+    <Q> void call(MethodDescriptor<Q, ?> method, Q request) {
+      var methodWithoutDecoding =
+          method.toBuilder(
+                  method.getRequestMarshaller(), ProtoUtils.marshaller(Empty.getDefaultInstance()))
+              .build();
+      if (++calls % CALLS_PER_CONNECTION == 0) {
+        close();
+        channel = channelFactory.get();
+      }
+      ClientCalls.blockingUnaryCall(
+          channel,
+          methodWithoutDecoding,
+          CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
+          request);
     }
-    ClientCalls.blockingUnaryCall(
-        channel,
-        methodWithoutDecoding,
-        CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
-        request);
-  }
 
-  /**
-   * Builds a request whose source, position, size and format vary with {@code callNumber}, because
-   * the JIT deoptimizes code that takes a branch it has not profiled. Most requests are small, so
-   * that more of them fit into the warm-up time.
-   */
-  private static ResolveTimestampRequest request(
-      String source, String topic, List<Integer> partitions, long timeMs, int callNumber) {
-    TimePoint.Builder time = TimePoint.newBuilder().setEpochMs(timeMs);
-    Position.Builder position =
-        switch (callNumber % 5) {
-          case 0 -> Position.newBuilder().setAtOrBefore(time);
-          case 1 -> Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
-          default -> Position.newBuilder().setAtOrAfter(time);
-        };
-    return ResolveTimestampRequest.newBuilder()
-        .setSource(callNumber % 3 == 0 ? source : "")
-        .setAllowUnusualTime(!position.hasLatest())
-        .setColumnar(callNumber % 2 == 0)
-        .addQueries(
-            TimestampQuery.newBuilder()
-                .setTopic(topic)
-                .setPosition(position)
-                .addAllPartitions(partitions.subList(0, partitions.size() >> (callNumber % 7))))
-        .build();
-  }
-
-  private void disconnect() {
-    if (channel != null) {
+    @Override
+    public void close() {
       channel.shutdownNow();
     }
   }
 
   @Override
   public void close() {
-    disconnect();
     server.shutdownNow();
   }
 }

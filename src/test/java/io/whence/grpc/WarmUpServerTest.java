@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WarmUpServerTest extends TimestampLookupFixture {
@@ -27,8 +26,9 @@ class WarmUpServerTest extends TimestampLookupFixture {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     try (WarmUpServer server =
         new WarmUpServer(many, GrpcCalls.operations(new LogResolver()), builder, this::client)) {
-      server.resolve(
-          logs.name(), "memory", List.of(0, 1), 1_680_000_000_000L, 1_690_000_000_000L, 0);
+      try (WarmUpServer.Client client = server.newClient()) {
+        client.call(ResolverServiceGrpc.getResolveTimestampMethod(), request(query("memory", 0)));
+      }
       ManagedChannel other = client(address).build();
       try {
         assertThatThrownBy(

@@ -68,6 +68,7 @@ public final class ServerProcess implements AutoCloseable {
     String version = String.valueOf(JAR.toFile().lastModified());
     List<String> options =
         new ArrayList<>(ClassArchive.options("server", version, ServerProcess::dumpClasses));
+    options.add("-Dwhence.preload.warm-up=0s"); // It would keep both cores busy for ten seconds.
     options.addAll(jvmOptions);
     return launch(JAR, options, Map.of(), data, settings);
   }

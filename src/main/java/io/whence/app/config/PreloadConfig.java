@@ -32,9 +32,9 @@ public interface PreloadConfig {
 
   /**
    * Maximum time to spend warming up the JVM before the server reports ready; 0 disables the
-   * warm-up. The warm-up sends lookups to a temporary loopback port. It runs only if {@code mode}
-   * is {@code all} and a topic has at least 100 indexed partitions.
+   * warm-up. The warm-up sends calls to temporary loopback ports. It runs only if {@code mode} is
+   * {@code all} and the server has at least 100 indexed partitions.
    */
-  @WithDefault("5s")
+  @WithDefault("10s")
   Duration warmUp();
 }

@@ -71,6 +71,10 @@ class GrpcTls {
     return Optional.ofNullable(configuration).map(GrpcTlsConfiguration::peerContext);
   }
 
+  Optional<SslContext> warmUpContext() {
+    return Optional.ofNullable(configuration).map(GrpcTlsConfiguration::warmUpContext);
+  }
+
   private double secondsUntilExpiry() {
     return configuration == null ? Double.NaN : configuration.timeUntilExpiry().toSeconds();
   }

@@ -48,7 +48,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     credentials.check(clock.instant());
     this.expiry = credentials.expiry();
     this.clientCaExpiry = credentials.clientCaExpiry();
-    this.context = new SwappableSslContext(forServer(credentials));
+    this.context = new SwappableSslContext(forServer(credentials, credentials.trustStore()));
     this.peerContext = new SwappableSslContext(forPeers(credentials));
   }
 
@@ -76,6 +76,15 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
    */
   public SslContext peerContext() {
     return peerContext;
+  }
+
+  /** Returns a server context that requests no client certificate, which the warm-up lacks. */
+  public SslContext warmUpContext() {
+    try {
+      return forServer(credentials, null);
+    } catch (TlsFileException e) {
+      throw new IllegalStateException(e); // Unreachable: the files were validated on load.
+    }
   }
 
   public boolean isMutual() {
@@ -144,7 +153,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
    * again.
    */
   private void install(ServerCredentials loaded) throws TlsFileException {
-    SslContext serverContext = forServer(loaded);
+    SslContext serverContext = forServer(loaded, loaded.trustStore());
     SslContext newPeerContext = forPeers(loaded);
     expiry = loaded.expiry();
     clientCaExpiry = loaded.clientCaExpiry();
@@ -163,13 +172,13 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     }
   }
 
-  private static SslContext forServer(ServerCredentials credentials) throws TlsFileException {
+  private static SslContext forServer(ServerCredentials credentials, @Nullable KeyStore clientCas)
+      throws TlsFileException {
     try {
 
       SslContextBuilder builder =
           GrpcSslContexts.configure(SslContextBuilder.forServer(keys(credentials)), SslProvider.JDK)
               .protocols(PROTOCOLS);
-      KeyStore clientCas = credentials.trustStore();
       if (clientCas != null) {
         TrustManagerFactory trust =
             TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
