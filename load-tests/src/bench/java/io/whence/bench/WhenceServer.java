@@ -24,6 +24,10 @@ public final class WhenceServer implements AutoCloseable {
   private static final int STOP_LIMIT_SECONDS = 60;
   private static final int POLL_MS = 5;
 
+  /** The compiler options of the launcher and the image. */
+  private static final List<String> LAUNCHER_OPTIONS =
+      List.of("-XX:FreqInlineSize=75", "-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9");
+
   private final Process process;
   private final Path log;
   private final Thread shutdownHook;
@@ -50,6 +54,7 @@ public final class WhenceServer implements AutoCloseable {
   public static WhenceServer startWith(List<String> jvmOptions, Path data, String... settings) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(LAUNCHER_OPTIONS);
     command.addAll(jvmOptions);
     command.add("-Dwhence.data=" + data);
     command.addAll(List.of("-Dwhence.grpc.port=0", "-Dwhence.http.port=0"));
@@ -106,11 +111,6 @@ public final class WhenceServer implements AutoCloseable {
   /** Returns the HTTP port, which serves health checks and metrics. */
   public int httpPort() {
     return Integer.parseInt(findInLog(HTTP_PORT));
-  }
-
-  /** Returns the time taken to open the sources, as reported in the server log. */
-  public long openMs() {
-    return Long.parseLong(findInLog(READY));
   }
 
   /** Returns the time from process start to readiness. */

@@ -292,18 +292,19 @@ record FollowingCalls(FollowingLab lab, List<LookupRequest> lookups) {
   }
 
   Session kafkaByTime() {
-    return kafka(lookups, (query, socket) -> query.check(socket.offsets(), "Kafka"));
+    return kafka(lookups, (query, socket) -> query.check(socket.offsets(query), "Kafka"));
   }
 
   Session kafkaLatest() {
     return kafka(
         List.of(new LookupRequest(lab.plan, 0, lookups.get(0).partitions(), -1)),
-        (query, socket) -> checkEnds(socket.offsets()));
+        (query, socket) -> checkEnds(socket.offsets(query)));
   }
 
   private Session kafka(
       List<LookupRequest> requests, BiConsumer<LookupRequest, KafkaSocket> check) {
-    KafkaSocket socket = new KafkaSocket(lab.brokerPort(), requests);
+    KafkaSocket socket =
+        new KafkaSocket(lab.brokerPort(), requests.stream().map(List::of).toList());
     IntFunction<KafkaSocket> call =
         n -> {
           try {

@@ -10,26 +10,16 @@ import io.whence.record.CompressionCodec;
 import io.whence.testkit.BrokerOnCopiedLogs;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
-import io.whence.testkit.KafkaProducers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * A broker with generated topics, a Whence server that replicates them, and clients of both. Thread
@@ -39,7 +29,7 @@ final class FollowingLab implements AutoCloseable {
   static final int RECORDS = 2_000;
   static final String IDLE_TOPIC = "idle";
   private static final int LEADER_TIMEOUT_MS = 300_000;
-  private static final LogPlan.Batches BATCHES =
+  static final LogPlan.Batches BATCHES =
       new LogPlan.Batches(CompressionCodec.NONE, 100, 1_000, 100);
 
   final LogPlan plan;
@@ -100,13 +90,6 @@ final class FollowingLab implements AutoCloseable {
     return directory.resolve("whence-kafka");
   }
 
-  /** Restarts the Whence server and waits until it is ready. */
-  void restart() {
-    channels.close();
-    server.stop();
-    start();
-  }
-
   int brokerPort() {
     String address = broker.bootstrapServers();
     return Integer.parseInt(address.substring(address.indexOf(':') + 1));
@@ -114,38 +97,7 @@ final class FollowingLab implements AutoCloseable {
 
   /** Produces 1,000 records per second, round-robin over the partitions, until closed. */
   AutoCloseable traffic() {
-    KafkaProducer<String, String> producer =
-        KafkaProducers.create(
-            Map.of("bootstrap.servers", broker.bootstrapServers()),
-            new StringSerializer(),
-            new StringSerializer());
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    AtomicInteger sent = new AtomicInteger();
-    AtomicReference<Future<?>> last = new AtomicReference<>();
-    String value = "x".repeat(100);
-    Future<?> task =
-        timer.scheduleAtFixedRate(
-            () -> {
-              for (int i = 0; i < 10; i++) {
-                last.set(
-                    producer.send(
-                        new ProducerRecord<>(
-                            plan.topic(),
-                            sent.getAndIncrement() % plan.partitions(),
-                            null,
-                            value)));
-              }
-            },
-            0,
-            10,
-            TimeUnit.MILLISECONDS);
-    return () -> {
-      try (producer) {
-        (task.isDone() ? task : last.get()).get();
-      } finally {
-        timer.shutdownNow();
-      }
-    };
+    return new Traffic(brokerPort(), List.of(plan), 1_000);
   }
 
   @Override

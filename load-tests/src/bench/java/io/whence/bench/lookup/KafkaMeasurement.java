@@ -121,7 +121,7 @@ final class KafkaMeasurement implements Measurement {
     return samples;
   }
 
-  static long time(Session session) throws Exception {
+  private static long time(Session session) throws Exception {
     Caller caller = session.callers().get(0);
     caller.prepare();
     long startNanos = System.nanoTime();
@@ -204,7 +204,7 @@ final class KafkaMeasurement implements Measurement {
             List.of(List.of("`at_or_before`", firstMs, kafkaMs, kafkaMs / firstMs))));
   }
 
-  private static double[] cpuPercent(Duration interval, long... pids) throws InterruptedException {
+  static double[] cpuPercent(Duration interval, long... pids) throws InterruptedException {
     double[] percent = new double[pids.length];
     for (int i = 0; i < pids.length; i++) {
       percent[i] = cpuMs(pids[i]);

@@ -16,6 +16,8 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
@@ -31,15 +33,12 @@ final class KafkaSocket implements AutoCloseable {
 
   private final Socket socket;
   private final DataInputStream in;
-  private final List<LookupRequest> lookups;
   private final List<byte[]> requests;
-  private LookupRequest current;
   private byte[] response = {};
 
-  KafkaSocket(int port, List<LookupRequest> lookups) {
-    this.lookups = List.copyOf(lookups);
+  /** Each inner list becomes one request. */
+  KafkaSocket(int port, List<List<LookupRequest>> lookups) {
     this.requests = lookups.stream().map(KafkaSocket::request).toList();
-    this.current = lookups.get(0);
     try {
       socket = new Socket(InetAddress.getLoopbackAddress(), port);
       socket.setTcpNoDelay(true);
@@ -50,48 +49,68 @@ final class KafkaSocket implements AutoCloseable {
     }
   }
 
-  private static byte[] request(LookupRequest lookup) {
+  private static byte[] request(List<LookupRequest> lookups) {
     Map<TopicPartition, ListOffsetsPartition> partitions = new HashMap<>();
-    for (int i = 0; i < lookup.partitions(); i++) {
-      TopicPartition partition = lookup.partition(i);
-      partitions.put(
-          partition,
-          new ListOffsetsPartition()
-              .setPartitionIndex(partition.partition())
-              .setTimestamp(lookup.timestampMs()));
+    for (LookupRequest lookup : lookups) {
+      for (int i = 0; i < lookup.partitions(); i++) {
+        TopicPartition partition = lookup.partition(i);
+        partitions.put(
+            partition,
+            new ListOffsetsPartition()
+                .setPartitionIndex(partition.partition())
+                .setTimestamp(lookup.timestampMs()));
+      }
     }
     ListOffsetsRequest message =
         ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
             .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(partitions))
             .build(VERSION);
-    ByteBuffer bytes = message.serializeWithHeader(new RequestHeader(API, VERSION, "load", 0));
+    return frame(message);
+  }
+
+  private static RequestHeader header(AbstractRequest request) {
+    return new RequestHeader(request.apiKey(), request.version(), "load", 0);
+  }
+
+  private static byte[] frame(AbstractRequest request) {
+    ByteBuffer bytes = request.serializeWithHeader(header(request));
     ByteBuffer framed = ByteBuffer.allocate(Integer.BYTES + bytes.remaining());
     return framed.putInt(bytes.remaining()).put(bytes).array();
   }
 
+  AbstractResponse exchange(AbstractRequest request) {
+    try {
+      socket.getOutputStream().write(frame(request));
+      return AbstractResponse.parseResponse(
+          ByteBuffer.wrap(in.readNBytes(in.readInt())), header(request));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Sends the request with this index and waits for the response. */
   void send(int index) throws IOException {
-    current = lookups.get(index);
     socket.getOutputStream().write(requests.get(index));
     response = in.readNBytes(in.readInt());
   }
 
-  /** Returns the offsets of the last response, in partition order. */
-  long[] offsets() {
+  /** Returns a lookup's offsets in the last response, in partition order. */
+  long[] offsets(LookupRequest lookup) {
     ByteBuffer bytes = ByteBuffer.wrap(response);
     ResponseHeader.parse(bytes, API.responseHeaderVersion(VERSION));
     ListOffsetsResponseData data =
         new ListOffsetsResponseData(new ByteBufferAccessor(bytes), VERSION);
     Map<Integer, Long> offsets = new HashMap<>();
+    data.topics().removeIf(topic -> !topic.name().equals(lookup.plan().topic()));
     for (ListOffsetsPartitionResponse partition : data.topics().get(0).partitions()) {
       if (partition.errorCode() != 0) {
         throw new IllegalStateException("Kafka returned an error: " + partition);
       }
       offsets.put(partition.partitionIndex(), partition.offset());
     }
-    long[] inOrder = new long[current.partitions()];
+    long[] inOrder = new long[lookup.partitions()];
     for (int i = 0; i < inOrder.length; i++) {
-      inOrder[i] = offsets.get(current.firstPartition() + i);
+      inOrder[i] = offsets.get(lookup.firstPartition() + i);
     }
     return inOrder;
   }

@@ -7,7 +7,7 @@ import java.util.Set;
 /** Selects the figures of each benchmark that appear on the performance page. */
 final class Summaries {
   /** The other sections appear only in the results file. */
-  static final Set<String> PUBLISHED = Set.of("kafka", "memory");
+  static final Set<String> PUBLISHED = Set.of("kafka", "memory", "start");
 
   private static final int PUBLISHED_TABLES = 4;
 
