@@ -125,7 +125,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           topic.id());
     }
     try (KafkaWait unused = KafkaWait.begin()) {
-      requireNotRecreated(topic, currentId(name).orElse(topic.id()));
+      requireNotRecreated(topic, currentId(name, Deadline.in(retries.limit())).orElse(topic.id()));
       try {
         admin.delete(name, topic.id());
       } catch (UnknownTopicIdException e) {
@@ -198,7 +198,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           FollowedTopic topic = requireWritable(trim.partition().topic());
           topic.partitionIdentifier(trim.partition().partition());
           if (!verifiedTopics.contains(topic.name())) {
-            TopicId current = currentId(topic.name()).orElse(null);
+            TopicId current = currentId(topic.name(), deadline).orElse(null);
             if (current == null) {
               // The checks of the other topics would be outdated after the wait.
               batch.flush();
@@ -224,7 +224,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
    */
   private TopicId awaitCurrentId(String name, Deadline deadline, Cancellation cancellation) {
     while (true) {
-      Optional<TopicId> id = currentId(name);
+      Optional<TopicId> id = currentId(name, deadline);
       if (id.isPresent()) {
         return id.get();
       }
@@ -243,9 +243,9 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
     }
   }
 
-  private Optional<TopicId> currentId(String name) {
+  private Optional<TopicId> currentId(String name, Deadline deadline) {
     try {
-      return admin.currentId(name);
+      return admin.currentId(name, deadline);
     } catch (KafkaException e) {
       KafkaFault fault = KafkaFault.of(e);
       throw WhenceException.of(

@@ -134,9 +134,9 @@ final class TopicAdmin {
   /**
    * Returns the topic's current ID, or empty if the broker reports that the topic does not exist.
    */
-  Optional<TopicId> currentId(String name) {
+  Optional<TopicId> currentId(String name, Deadline deadline) {
     try {
-      return read(() -> admin.client().describeTopics(List.of(name)).allTopicNames())
+      return read(() -> admin.client().describeTopics(List.of(name)).allTopicNames(), deadline)
           .values()
           .stream()
           .map(TopicIds::of)
@@ -202,15 +202,23 @@ final class TopicAdmin {
   }
 
   private <T> T readTopic(Supplier<KafkaFuture<T>> request) {
-    return retryWhileTopicUnknown(() -> read(request));
+    return retryWhileTopicUnknown(() -> read(request, Deadline.in(Duration.ZERO)));
   }
 
-  /** Sends a request that any broker serves, and repeats it once in case that broker hangs. */
-  private <T> T read(Supplier<KafkaFuture<T>> request) {
-    try {
-      return get(request.get());
-    } catch (org.apache.kafka.common.errors.TimeoutException e) {
-      return get(request.get());
+  /**
+   * Sends a request that any broker serves. After a timeout, it repeats the request at least once
+   * and until the deadline, because the client can select a hung broker several times.
+   */
+  private <T> T read(Supplier<KafkaFuture<T>> request, Deadline deadline) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return get(request.get());
+      } catch (org.apache.kafka.common.errors.TimeoutException e) {
+        if (attempt > 1 && deadline.isExpired()) {
+          throw e;
+        }
+        deadline.pause(RETRY_NANOS);
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.TopicIds;
@@ -19,6 +20,8 @@ import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.ServiceProfile;
+import io.whence.testkit.ServiceRelay;
 import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import java.time.Duration;
@@ -31,6 +34,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -113,6 +118,27 @@ class RecreatedTopicIT {
       assertThat(logStartOffset("checked")).isOne();
       catalog.deletionSeen = true;
       assertFails(results.join().get(1), ErrorReason.UNKNOWN_TOPIC);
+    }
+  }
+
+  @Test
+  void topicIdCheckTimesOutThreeTimes_isRepeatedUntilItSucceeds() throws Exception {
+    FollowedTopic topic = create("slow");
+    AtomicInteger attempts = new AtomicInteger();
+    ServiceProfile profile =
+        ServiceProfile.kafka("relay")
+            .rejecting(
+                request ->
+                    request.apiKey() == ApiKeys.DESCRIBE_CLUSTER && attempts.incrementAndGet() <= 3,
+                Errors.REQUEST_TIMED_OUT.exception());
+    try (ServiceRelay relay = new ServiceRelay(profile, broker);
+        ReconnectingAdmin relayed =
+            ReconnectingAdmin.create(
+                () -> Map.of("bootstrap.servers", relay.bootstrapServers()), TIMEOUT)) {
+      TopicAdmin topics = new TopicAdmin(relayed, new RetryPolicy(TIMEOUT));
+
+      assertThat(topics.currentId("slow", Deadline.in(TIMEOUT))).contains(topic.id());
+      assertThat(attempts).hasValue(4);
     }
   }
 
