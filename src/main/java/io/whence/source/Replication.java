@@ -38,7 +38,7 @@ public interface Replication {
     return Uni.createFrom().item(List.of());
   }
 
-  /** What a query needs from the periodic fetches. */
+  /** The replica freshness that a query requires. */
   enum Demand {
     /** The query confirms the log ends that it depends on. */
     CONFIRMS,
