@@ -184,7 +184,7 @@ spec:
             description: '{{ $labels.instance }}: source {{ $labels.source }} cannot serve requests. Check connectivity and credentials.'
             runbook_url: 'docs/runbooks.md#whenceclusternotlisted'
         - alert: WhenceNoTopicFollowed
-          expr: 'whence_kafka_listed == 1 and whence_kafka_partitions == 0'
+          expr: 'whence_kafka_listed == 1 and whence_kafka_topics == 0'
           for: 15m
           labels:
             severity: warning
@@ -300,11 +300,14 @@ spec:
             summary: 'Kafka lost acknowledged records'
             description: '{{ $labels.instance }}: a leader of source {{ $labels.source }} truncated a partition.'
             runbook_url: 'docs/runbooks.md#whencekafkatruncated'
+        # The server evaluates the group rules of docs/lag.md. Each alert keeps the last verdict while a restarted
+        # server measures again, and its other series ends it when the group is deleted.
+        - record: job:whence_group_lag_violated:max
+          expr: 'max by (namespace, job, source, group, topic, rule) (whence_group_lag_violated)'
         - alert: WhenceGroupBehind
-          # A late record can give a group that recently kept up a large time lag.
           expr: >-
-            max by (namespace, job, source, group, topic) (whence_group_lag_seconds) > 3600
-            unless max by (namespace, job, source, group, topic) (min_over_time(whence_group_lag_catch_up_seconds[50m])) == 0
+            max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_seconds[10m]))
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="behind"}[3h]) == 1
           for: 15m
           labels:
             severity: warning
@@ -313,8 +316,10 @@ spec:
             description: 'Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on topic {{ $labels.topic }} of source {{ $labels.source }}.'
             runbook_url: 'docs/runbooks.md#whencegroupbehind'
         - alert: WhenceGroupHasNoCommit
-          expr: 'max by (namespace, job, source, group, topic) (whence_group_lag_uncommitted_offsets) > 0'
-          for: 15m
+          expr: >-
+            max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_uncommitted_offsets[10m]))
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="no_commit"}[3h]) == 1
+          for: 0m
           labels:
             severity: warning
           annotations:
@@ -322,29 +327,32 @@ spec:
             description: 'Group {{ $labels.group }} has a backlog of {{ $value | humanize }} offsets in assigned partitions without a commit, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
             runbook_url: 'docs/runbooks.md#whencegrouphasnocommit'
         - alert: WhenceGroupStalled
-          # Once it fires, only another trend ends it, so that it outlasts rebalances and restarts of Whence.
           expr: >-
-            max by (namespace, job, source, group, topic) (whence_group_lag_trend) == 4
-            and max by (namespace, job, source, group, topic) (max_over_time(whence_group_lag_assigned_partitions[5m])) > 0
-            or max by (namespace, job, source, group, topic) (ALERTS{alertname="WhenceGroupStalled", alertstate="firing"})
-            and max by (namespace, job, source, group, topic) (max_over_time(whence_group_lag_assigned_partitions[10m])) > 0
-            unless max by (namespace, job, source, group, topic) (whence_group_lag_trend) != 4
-          for: 10m
+            max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m]))
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="stalled"}[3h]) == 1
+          for: 0m
           labels:
             severity: warning
           annotations:
             summary: 'A running group has stopped committing'
             description: 'Group {{ $labels.group }} has unread records but its offset does not advance, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
             runbook_url: 'docs/runbooks.md#whencegroupstalled'
-        - alert: WhenceGroupLagGrows
-          # Once it fires, it takes ten minutes of a better trend to end it.
+        - alert: WhenceGroupStopped
           expr: >-
-            max by (namespace, job, source, group, topic) (whence_group_lag_trend) == 3
-            or max by (namespace, job, source, group, topic) (ALERTS{alertname="WhenceGroupLagGrows", alertstate="firing"})
-            and max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m]))
-            unless (max by (namespace, job, source, group, topic) (max_over_time(whence_group_lag_trend[10m])) < 3
-            and max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_trend[5m] offset 10m)) < 3)
-          for: 5m
+            max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m]))
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="stopped"}[3h]) == 1
+          for: 0m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'Records are waiting for a group that has no members'
+            description: 'Group {{ $labels.group }} has not committed within its allowed delay, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
+            runbook_url: 'docs/runbooks.md#whencegroupstopped'
+        - alert: WhenceGroupLagGrows
+          expr: >-
+            max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m]))
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="growing"}[3h]) == 1
+          for: 0m
           labels:
             severity: warning
           annotations:
@@ -352,14 +360,9 @@ spec:
             description: 'Group {{ $labels.group }} consumes more slowly than records arrive, on topic {{ $labels.topic }} of source {{ $labels.source }}.'
             runbook_url: 'docs/runbooks.md#whencegrouplaggrows'
         - alert: WhenceGroupNearRetention
-          # A late record can give a healthy group or a pausing job a time lag above its margin.
           expr: >-
-            min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) < 21600
-            and min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds)
-            < max by (namespace, job, source, group, topic) (whence_group_lag_seconds)
-            unless max by (namespace, job, source, group, topic) (whence_group_lag_catch_up_seconds) == 0
-            unless (min by (namespace, job, source, group, topic) (whence_group_lag_retention_margin_seconds) > 3600
-            and max by (namespace, job, source, group, topic) (min_over_time(whence_group_lag_catch_up_seconds[70m])) == 0)
+            min by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_retention_margin_seconds[10m]))
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="near_retention"}[3h]) == 1
           for: 5m
           labels:
             severity: warning

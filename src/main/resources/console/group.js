@@ -3,7 +3,15 @@ import { problem } from './errors.js';
 import { ABSENT, count, duration, label, plural, time } from './format.js';
 import { lagRequest, timeLagColumn } from './groups.js';
 import { lagCharts } from './lag-chart.js';
-import { exclusions, groupStatus, partitionStatus, severity, statusBadge, timeLeft } from './lag-status.js';
+import {
+  allowedDelay,
+  exclusions,
+  groupStatus,
+  partitionStatus,
+  severity,
+  statusBadge,
+  timeLeft,
+} from './lag-status.js';
 import { html } from './lit-html/lit-html.js';
 import { recordLink } from './record-row.js';
 import { resetLink, skipLink } from './reset-target.js';
@@ -54,7 +62,7 @@ function groupDetail({ results: [lag], serverTimeMs, eventTimes }) {
   const isKnown = partitions.some((row) => row.offsetLag !== undefined);
   return [
     stats({
-      Status: statusBadge(groupStatus(sum, partitions)),
+      Status: statusBadge(groupStatus(sum, partitions), allowedDelay(lag)),
       'Time lag': duration(sum?.maxStalenessMs),
       'Offset lag': isKnown ? count(sum?.offsetLag) : ABSENT,
       'Time to catch up': duration(sum?.catchUpMs),

@@ -2,7 +2,15 @@
 import { ApiError, call } from './api.js';
 import { plainWarning, problem } from './errors.js';
 import { ABSENT, count, duration, plural } from './format.js';
-import { exclusions, groupStatus, partitionStatus, severity, statusBadge, timeLeft } from './lag-status.js';
+import {
+  allowedDelay,
+  exclusions,
+  groupStatus,
+  partitionStatus,
+  severity,
+  statusBadge,
+  timeLeft,
+} from './lag-status.js';
 import { html } from './lit-html/lit-html.js';
 import { isolationLevel, link, param } from './route.js';
 import { live } from './store.js';
@@ -117,7 +125,8 @@ function statusCell(row) {
     return statusBadge('Failed', problem(row.error) ?? 'The group has too many partitions for one request.');
   const status = statusOf(row);
   const cause = problem(row.partitions?.find((partition) => partitionStatus(partition) === 'Failed')?.error);
-  return statusBadge(status, exclusions(row.sum) || cause || timeLeft(row.sum));
+  const details = [exclusions(row.sum) || cause || timeLeft(row.sum), allowedDelay(row)];
+  return statusBadge(status, details.filter(Boolean).join(' · '));
 }
 
 /** A sum over no partitions is 0, which would look caught up. @param {Row} row */

@@ -8,6 +8,7 @@ import { html } from './lit-html/lit-html.js';
 /** From least to most severe, with their tones. */
 const STATUSES = {
   'No offset': '',
+  Unsubscribed: '',
   'Caught up': 'good',
   Healthy: 'good',
   'Not followed': '',
@@ -32,6 +33,7 @@ const NO_HEALTH = 'LAG_HEALTH_UNSPECIFIED';
 /** Share groups and partitions without a lag have no health. @param {Partition} row */
 export function partitionStatus(row) {
   if (row.error?.metadata.excluded) return 'Not followed';
+  if (row.unsubscribed) return 'Unsubscribed';
   return label(row.health === NO_HEALTH ? row.status : row.health);
 }
 
@@ -51,6 +53,12 @@ export const statusBadge = (status, detail) => html`
 
 /** @param {Pick<Partition, 'catchUpMs'>} lag */
 export const timeLeft = ({ catchUpMs }) => (Number(catchUpMs) > 0 ? `${duration(catchUpMs)} left` : '');
+
+/** Empty for the default. @param {Pick<GroupLag, 'allowedDelayMs'>} lag */
+export function allowedDelay({ allowedDelayMs: ms }) {
+  if (ms === undefined) return '';
+  return `Allowed delay: ${Number.isSafeInteger(Number(ms)) ? duration(ms) : 'unlimited'}`;
+}
 
 /** Names the partitions that the totals omit. @param {GroupLag['sum']} sum */
 export function exclusions(sum) {

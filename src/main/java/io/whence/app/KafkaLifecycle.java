@@ -145,7 +145,8 @@ final class KafkaLifecycle implements SourceLifecycle {
     KafkaSource openedSource = KafkaSource.open(name, options, clusterOptions, eventTimeIndex());
     source = openedSource;
     removeSourceGauges =
-        metrics.registerPartitionGauges(name, openedSource::hasMetadata, openedSource::health);
+        metrics.registerPartitionGauges(
+            name, openedSource::hasMetadata, openedSource::topicCount, openedSource::health);
     removeDownloadGauges =
         metrics.registerDownloadGauges(
             name, openedSource.replication().statistics().orElseThrow()::lastDayBytes);
@@ -193,8 +194,8 @@ final class KafkaLifecycle implements SourceLifecycle {
     LagSurvey survey =
         new LagSurvey(
             openedSource,
-            () -> offsets.groups(groupPattern.asMatchPredicate().and(isOwnedByThisNode)),
-            offsets::describe,
+            offsets,
+            groupPattern.asMatchPredicate().and(isOwnedByThisNode),
             lagMonitor,
             () -> PeerReplicas.withIndependentSearches(peers));
     return LagPoller.start(

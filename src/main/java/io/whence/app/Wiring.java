@@ -1,8 +1,10 @@
 package io.whence.app;
 
+import com.google.common.collect.Maps;
 import io.quarkus.arc.DefaultBean;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.runtime.configuration.MemorySize;
+import io.whence.app.config.AllowedDelaySetting;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.LimitsConfig;
 import io.whence.app.config.PreloadConfig;
@@ -117,8 +119,9 @@ class Wiring {
 
   @Produces
   @Singleton
-  LagMonitors lagMonitors(InstantSource clock) {
-    return new LagMonitors(clock);
+  LagMonitors lagMonitors(CheckedConfig config, InstantSource clock) {
+    return new LagMonitors(
+        clock, Maps.transformValues(config.values().kafka(), AllowedDelaySetting::of));
   }
 
   @Produces

@@ -1,47 +1,63 @@
 package io.whence.lag;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers committed offsets that only aborted transactions follow. Kafka does not report a
- * group's isolation level, and a read committed consumer has nothing to commit there. Thread-safe.
+ * Remembers the aborted transactions that follow committed offsets. Kafka does not report a group's
+ * isolation level, and a read committed consumer has nothing to commit there. Thread-safe.
  */
 final class AbortedTails {
-  private static final int CAPACITY = 10_000;
-
-  private record Tail(TopicPartition partition, @Nullable TopicId id, long start, long end) {
-    Tail(TopicPartition partition, PartitionLag lag) {
-      this(partition, lag.topicId(), lag.committed(), lag.bounds().orElseThrow().endOffset());
+  private record Key(TopicPartition partition, @Nullable TopicId id, long committed) {
+    Key(TopicPartition partition, PartitionLag lag) {
+      this(partition, lag.topicId(), lag.committed());
     }
   }
 
-  @GuardedBy("this")
-  private final ExpiringMap<Tail, Boolean> tails = new ExpiringMap<>(CAPACITY);
+  /** A tail is complete once a visible record follows it. */
+  private record Tail(long end, boolean isComplete) {}
 
-  /** Returns whether the unread offsets may include a transaction marker. */
-  static boolean isPossible(PartitionLag lag) {
-    return lag.fetchError() == null && !lag.recordLag().equals(lag.offsetLag());
+  private final Cache<Key, Tail> tails;
+
+  AbortedTails(int capacity) {
+    tails =
+        CacheBuilder.newBuilder()
+            .maximumSize(capacity)
+            .expireAfterAccess(Duration.ofHours(1))
+            .build();
   }
 
-  /**
-   * Records a read committed lag if it has no unread records. An open transaction keeps its end
-   * below the read uncommitted end, so that {@link #contains} does not match.
-   */
-  synchronized void add(TopicPartition partition, PartitionLag readCommitted) {
-    if (readCommitted.status() == LagStatus.CAUGHT_UP) {
-      tails.put(new Tail(partition, readCommitted), true, readCommitted.nowMs());
-    }
-  }
-
-  synchronized boolean contains(TopicPartition partition, PartitionLag lag) {
-    Tail tail = new Tail(partition, lag);
-    if (tails.get(tail, lag.nowMs()) == null) {
+  /** Returns whether to repeat a lookup as a read committed consumer. */
+  boolean needsCheck(TopicPartition partition, PartitionLag lag, boolean isLate) {
+    if (lag.status() != LagStatus.BEHIND
+        || lag.fetchError() != null
+        || lag.recordLag().equals(lag.offsetLag())) {
       return false;
     }
-    tails.put(tail, true, lag.nowMs());
-    return true;
+    Tail tail = tails.getIfPresent(new Key(partition, lag));
+    return tail == null
+        ? isLate
+        : !tail.isComplete && tail.end < lag.bounds().orElseThrow().endOffset();
+  }
+
+  /** Records such a lookup. An open transaction ends the tail, so that its records wait. */
+  void add(TopicPartition partition, PartitionLag readCommitted) {
+    Key key = new Key(partition, readCommitted);
+    if (readCommitted.status() == LagStatus.CAUGHT_UP) {
+      tails.put(key, new Tail(readCommitted.bounds().orElseThrow().endOffset(), false));
+    }
+    readCommitted.nextUnread().ifPresent(next -> tails.put(key, new Tail(next.offset(), true)));
+  }
+
+  /** Returns the offset after the known aborted records, or -1 if the next record is not one. */
+  long end(TopicPartition partition, PartitionLag lag) {
+    RecordStamp next = lag.unread().first();
+    Tail tail = next == null ? null : tails.getIfPresent(new Key(partition, lag));
+    return next == null || tail == null || tail.end <= next.offset() ? -1 : tail.end;
   }
 }

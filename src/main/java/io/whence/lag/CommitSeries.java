@@ -1,9 +1,9 @@
 package io.whence.lag;
 
-import static io.whence.lag.LagForecast.TOLERATED_LAG_MS;
 import static java.util.Comparator.comparingLong;
 
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitSeries {
   /** The latest commit is compared with one that is up to two of these periods older. */
-  private static final long PERIOD_MS = 900_000;
+  static final long PERIOD_MS = 900_000;
 
   /** A consumer holds its distance if it moves through time within 1/20 of the clock's speed. */
   private static final int SPEED_TOLERANCE = 20;
@@ -22,30 +22,37 @@ final class CommitSeries {
    * The lag at the first sample after a commit.
    *
    * @param backlog the offset lag; 0 if the commit passed a recent log end
+   * @param waitMs the wait of the last committed record, or {@link LogEnds#UNKNOWN}
    * @param timeLagMs negative if unknown
    * @param gapMs the time since the previous sample, within which the commit happened
    */
-  record Commit(long timeMs, long backlog, long timeLagMs, long gapMs) {
-    /**
-     * Sums the last commits of partitions. The time lag is the one that covers nine tenths of the
-     * backlog, so that a hot partition counts and an outlier among many does not.
-     */
+  record Commit(long timeMs, long backlog, long waitMs, long timeLagMs, long gapMs) {
+    /** Sums the last commits of partitions. */
     static Commit sum(List<Commit> commits, long nowMs) {
       long backlog = commits.stream().mapToLong(Commit::backlog).sum();
-      long uncovered = backlog - backlog / 10;
-      long timeLagMs = 0;
-      for (Commit commit : commits.stream().sorted(comparingLong(Commit::timeLagMs)).toList()) {
-        timeLagMs = uncovered > 0 ? commit.timeLagMs : timeLagMs;
-        uncovered -= commit.backlog;
-      }
       return new Commit(
           (long) commits.stream().mapToLong(Commit::timeMs).average().orElse((double) nowMs),
           backlog,
-          timeLagMs,
+          covering(commits, backlog, Commit::waitMs),
+          covering(commits, backlog, Commit::timeLagMs),
           commits.stream().mapToLong(Commit::gapMs).max().orElse(0));
+    }
+
+    /**
+     * Covers nine tenths of the backlog, so that a hot partition counts and an outlier does not.
+     */
+    private static long covering(List<Commit> commits, long backlog, ToLongFunction<Commit> age) {
+      long uncovered = backlog - backlog / 10;
+      long ageMs = 0;
+      for (Commit commit : commits.stream().sorted(comparingLong(age)).toList()) {
+        ageMs = uncovered > 0 ? age.applyAsLong(commit) : ageMs;
+        uncovered -= commit.backlog;
+      }
+      return ageMs;
     }
   }
 
+  private final long toleratedMs;
   private @Nullable Commit start;
   private Commit nextStart;
   private Commit extreme;
@@ -57,7 +64,8 @@ final class CommitSeries {
 
   private float arrivalsPerMs;
 
-  CommitSeries(Commit first) {
+  CommitSeries(Commit first, long toleratedMs) {
+    this.toleratedMs = toleratedMs;
     nextStart = extreme = latest = first;
     add(first);
   }
@@ -95,36 +103,42 @@ final class CommitSeries {
   }
 
   /**
-   * Neither lag decides alone. Time lag also grows while a consumer works off a spike, and the
-   * backlog also grows with the traffic of a consumer that holds its distance.
+   * Neither lag decides alone. The wait also grows while a consumer works off a spike, and the
+   * backlog also grows with the traffic of a consumer that holds its distance. Time lag stands in
+   * for an unknown wait.
    */
   private LagTrend compare(Commit from, Commit to) {
     long windowMs = to.timeMs - from.timeMs;
     long growth = to.backlog - from.backlog;
     long gapMs = Math.max(from.gapMs, to.gapMs);
-    long toleranceMs = Math.max(gapMs, windowMs / SPEED_TOLERANCE);
-    long driftMs = to.timeLagMs - from.timeLagMs;
-    boolean hasTimes = from.timeLagMs >= 0 && to.timeLagMs >= 0;
+    boolean hasWaits = Math.max(from.waitMs, to.waitMs) != LogEnds.UNKNOWN;
+    // Each wait can be off by a sample, and a group with a longer allowed delay may vary more.
+    long slackMs = Math.max(LogEnds.SPACING_MS, Math.min(toleratedMs / 2, PERIOD_MS / 4));
+    long errorMs = hasWaits ? Math.max(2 * gapMs, slackMs) : gapMs;
+    long toleranceMs = Math.max(errorMs, windowMs / SPEED_TOLERANCE);
+    long driftMs = hasWaits ? to.waitMs - from.waitMs : to.timeLagMs - from.timeLagMs;
+    boolean hasTimes = hasWaits || (from.timeLagMs >= 0 && to.timeLagMs >= 0);
     if (trend == LagTrend.FALLING_BEHIND && (growth > 0 || windowMs < PERIOD_MS)) {
       return trend;
     }
     if (windowMs < 4 * gapMs) {
       return trend;
     }
-    if (!isTolerated() && (hasTimes ? driftMs > toleranceMs && growth > 0 : growth > noise)) {
+    if (!isTolerated() && growth > noise && (!hasTimes || driftMs > toleranceMs)) {
       return LagTrend.FALLING_BEHIND;
     }
     boolean holdsDistance = hasTimes ? Math.abs(driftMs) <= toleranceMs : growth >= -noise;
     if (!holdsDistance) {
       return growth < -noise ? LagTrend.CATCHING_UP : LagTrend.UNKNOWN;
     }
-    return toleranceMs > gapMs && (growth <= noise || windowMs >= PERIOD_MS)
+    return windowMs > SPEED_TOLERANCE * gapMs && (growth <= noise || windowMs >= PERIOD_MS)
         ? LagTrend.STEADY
         : LagTrend.UNKNOWN;
   }
 
   private boolean isTolerated() {
-    return latest.timeLagMs >= 0 && latest.timeLagMs < TOLERATED_LAG_MS;
+    long delayMs = latest.waitMs == LogEnds.UNKNOWN ? latest.timeLagMs : latest.waitMs;
+    return delayMs >= 0 && delayMs < toleratedMs;
   }
 
   LagForecast forecast(long nowMs) {
@@ -133,16 +147,16 @@ final class CommitSeries {
     }
     long windowMs = latest.timeMs - start.timeMs;
     double shrinkage = (double) (start.backlog - latest.backlog);
+    long elapsedMs = nowMs - latest.timeMs;
     // Estimate only once neither the timing of samples nor random arrivals can be off by a fifth.
     boolean isPrecise =
-        latest.backlog >= 15 * noise
+        latest.backlog >= 15 * (noise + arrivalsPerMs * (double) elapsedMs)
             && shrinkage >= Math.max(10 * noise, 20 * Math.sqrt(arrivalsPerMs * (double) windowMs));
     if (trend != LagTrend.CATCHING_UP || !isPrecise) {
       return LagForecast.of(trend, windowMs, -1);
     }
     long catchUpMs = (long) Math.ceil((double) latest.backlog * (double) windowMs / shrinkage);
     // Counting down to the next commit magnifies the error.
-    long elapsedMs = nowMs - latest.timeMs;
     return LagForecast.of(trend, windowMs, catchUpMs > 3 * elapsedMs ? catchUpMs - elapsedMs : -1);
   }
 }

@@ -1,35 +1,30 @@
 package io.whence.lag;
 
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded map whose entries expire an hour after their last update. A full map ignores new keys
- * instead of evicting old ones. The periodic consumer lag poll visits all keys in sequence, so if
- * there were more keys than the map can hold, LRU eviction would remove every entry before its next
- * use. Not thread-safe.
+ * A bounded map whose entries expire an hour after their last use. A full map ignores new keys,
+ * because a poll visits all keys in sequence, so that LRU eviction would remove every entry before
+ * its next use. Thread-safe.
  */
 final class ExpiringMap<K, V> {
   static final long EXPIRY_MS = 3_600_000;
+  private static final long SWEEP_MS = 60_000;
 
   private final int capacity;
+  private final Map<K, Entry<V>> entries = new HashMap<>();
+  private long sweptAtMs;
 
-  /** The entries are in access order, so that expired ones come first. */
-  private final Map<K, Entry<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
-
-  /**
-   * An entry is updated in place, because allocating new ones in every poll would fill the JVM's
-   * old generation.
-   */
+  /** Updated in place, because new entries in every poll would fill the JVM's old generation. */
   private static final class Entry<V> {
-    private V value;
-    private long updatedMs;
+    private final V value;
+    private long usedAtMs;
 
-    Entry(V value, long updatedMs) {
+    Entry(V value) {
       this.value = value;
-      this.updatedMs = updatedMs;
     }
   }
 
@@ -37,24 +32,30 @@ final class ExpiringMap<K, V> {
     this.capacity = capacity;
   }
 
-  @Nullable V get(K key, long nowMs) {
+  /** Returns a value if it has been used since the given time. This does not count as a use. */
+  synchronized @Nullable V get(K key, long sinceMs) {
     Entry<V> entry = entries.get(key);
-    return entry == null || nowMs - entry.updatedMs > EXPIRY_MS ? null : entry.value;
+    return entry == null || entry.usedAtMs < sinceMs ? null : entry.value;
   }
 
-  void put(K key, V value, long nowMs) {
+  /** Returns a key's value, or a new one that is stored if there is capacity. */
+  synchronized V use(K key, long nowMs, Supplier<V> factory) {
+    if (nowMs - sweptAtMs >= SWEEP_MS) {
+      entries.values().removeIf(entry -> nowMs - entry.usedAtMs > EXPIRY_MS);
+      sweptAtMs = nowMs;
+    }
     Entry<V> entry = entries.get(key);
-    if (entry != null) {
-      entry.value = value;
-      entry.updatedMs = nowMs;
-      return;
+    if (entry == null) {
+      entry = new Entry<>(factory.get());
+      if (!isFull()) {
+        entries.put(key, entry);
+      }
     }
-    Iterator<Entry<V>> oldestFirst = entries.values().iterator();
-    while (oldestFirst.hasNext() && nowMs - oldestFirst.next().updatedMs > EXPIRY_MS) {
-      oldestFirst.remove();
-    }
-    if (entries.size() < capacity) {
-      entries.put(key, new Entry<>(value, nowMs));
-    }
+    entry.usedAtMs = Math.max(entry.usedAtMs, nowMs);
+    return entry.value;
+  }
+
+  synchronized boolean isFull() {
+    return entries.size() >= capacity;
   }
 }

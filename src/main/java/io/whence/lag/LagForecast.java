@@ -16,6 +16,9 @@ public record LagForecast(
   /** A consumer whose commits are less than this far behind keeps up. Bursts cause such delays. */
   public static final long TOLERATED_LAG_MS = 120_000;
 
+  /** A retention margin below this is a risk, if the record has also waited for longer. */
+  public static final long AT_RISK_MS = 6 * 3_600_000;
+
   public static final LagForecast UNKNOWN = of(LagTrend.UNKNOWN, 0, -1);
 
   /** Creates a forecast without a retention margin. A negative catch-up time is unknown. */
@@ -29,6 +32,10 @@ public record LagForecast(
 
   public boolean keepsUp() {
     return catchUpMs.orElse(-1) == 0;
+  }
+
+  LagForecast orElse(LagForecast other) {
+    return trend == LagTrend.UNKNOWN ? other : this;
   }
 
   LagForecast withRetentionMarginMs(OptionalLong marginMs) {

@@ -1,133 +1,71 @@
 package io.whence.lag;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.whence.lag.CommitSeries.Commit;
+import com.google.common.collect.MapMaker;
 import io.whence.lag.PartitionProgress.Sample;
-import io.whence.lag.TopicLagSum.Assigned;
 import io.whence.model.IsolationLevel;
-import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
-import java.util.ArrayList;
-import java.util.List;
+import io.whence.model.TopicPartition;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the progress of one source's groups in each partition and topic. Thread-safe. */
+/** Holds the progress of one source's groups, within a memory limit. Thread-safe. */
 final class LagForecaster {
-  /** The estimated heap usage of one group's progress in one partition. */
-  static final int PARTITION_BYTES = 550;
+  /** The estimated heap usage of a group's progress in a partition, with its share of log ends. */
+  static final int PARTITION_BYTES = 800;
 
-  @GuardedBy("this")
+  private static final int GROUPS_PER_LOG = 6;
+
+  /** Enough log ends to see whether a group keeps up. */
+  private static final int SHORT_HISTORY = 4;
+
+  private final int maxPartitions;
   private final ExpiringMap<PartitionKey, PartitionProgress> partitions;
-
-  @GuardedBy("this")
   private final ExpiringMap<Key, TopicProgress> topics;
+  private final Map<Log, LogEnds> ends = new MapMaker().weakValues().makeMap();
 
   record Key(String group, String topic, IsolationLevel isolation) {}
 
-  /** The key includes the topic ID, so that a recreated topic starts without samples. */
-  private record PartitionKey(Key topic, int partition, @Nullable TopicId topicId) {}
+  /** It includes the topic ID, so that a recreated topic starts without samples. */
+  record Log(TopicPartition partition, @Nullable TopicId topicId, IsolationLevel isolation) {}
 
-  private static final class TopicProgress {
-    private final PartitionProgress.Siblings siblings = new PartitionProgress.Siblings();
-    private @Nullable CommitSeries commits;
-    private int partitionCount;
-    private long sampledAtMs;
+  private record PartitionKey(TopicProgress topic, int partition, @Nullable TopicId topicId) {
+    PartitionKey(TopicProgress topic, Log log) {
+      this(topic, log.partition.partition(), log.topicId);
+    }
   }
 
   LagForecaster(int maxPartitions) {
+    this.maxPartitions = maxPartitions;
     partitions = new ExpiringMap<>(maxPartitions);
     topics = new ExpiringMap<>(maxPartitions);
   }
 
-  /** Starts a group's sample of a topic. {@code timeMs} is when the committed offsets were read. */
-  synchronized TopicSample sample(Key key, long timeMs) {
-    TopicProgress topic = topics.get(key, timeMs);
-    topic = topic == null ? new TopicProgress() : topic;
-    topics.put(key, topic, timeMs);
-    return new TopicSample(key, topic, timeMs);
+  TopicProgress track(Key key, long allowedMs, long nowMs) {
+    return topics.use(key, nowMs, () -> new TopicProgress(allowedMs, nowMs));
   }
 
-  /** The partitions that one poll or call measured. Not thread-safe. */
-  final class TopicSample {
-    private final Key key;
-    private final TopicProgress topic;
-    private final long timeMs;
-    private final List<PartitionProgress> sampled = new ArrayList<>();
+  PartitionProgress track(TopicProgress topic, Log log, Sample sample) {
+    return partitions.use(
+        new PartitionKey(topic, log),
+        sample.timeMs(),
+        () -> new PartitionProgress(sample, topic, ends(log)));
+  }
 
-    private TopicSample(Key key, TopicProgress topic, long timeMs) {
-      this.key = key;
-      this.topic = topic;
-      this.timeMs = timeMs;
-    }
+  private LogEnds ends(Log log) {
+    int capacity = ends.size() <= maxPartitions / GROUPS_PER_LOG ? LogEnds.CAPACITY : SHORT_HISTORY;
+    return ends.computeIfAbsent(log, key -> new LogEnds(capacity));
+  }
 
-    /** Records a partition's lag, which must be known, and returns its forecast. */
-    LagForecast add(int partition, PartitionLag lag, boolean behind, Assigned assigned) {
-      // A timestamp far in the future indicates nothing about the lag.
-      long timeLagMs =
-          lag.nextUnread().map(RecordStamp::timestampMs).orElse(0L)
-                  > timeMs + LagForecast.TOLERATED_LAG_MS
-              ? -1
-              : lag.timeLagMs().orElse(-1);
-      var sample =
-          new Sample(
-              timeMs,
-              lag.committed(),
-              lag.nextUnread().map(RecordStamp::offset).orElse(lag.committed()),
-              lag.bounds().orElseThrow().endOffset(),
-              behind,
-              timeLagMs,
-              lag.status() == LagStatus.BELOW_START);
-      var partitionKey = new PartitionKey(key, partition, lag.topicId());
-      synchronized (LagForecaster.this) {
-        PartitionProgress progress = partitions.get(partitionKey, timeMs);
-        if (progress == null || !progress.isComparableWith(sample)) {
-          progress = new PartitionProgress(sample);
-        }
-        progress.add(sample, assigned, topic.siblings);
-        partitions.put(partitionKey, progress, timeMs);
-        sampled.add(progress);
-        return progress.forecast(sample);
-      }
-    }
+  /** Returns a topic's progress if it was sampled recently. */
+  @Nullable TopicProgress find(Key key, long nowMs) {
+    return topics.get(key, nowMs - LagForecast.TOLERATED_LAG_MS);
+  }
 
-    /**
-     * Judges the whole topic by the sum of its partitions' lags at their last commits, in which the
-     * noise of single partitions cancels out.
-     */
-    LagForecast total() {
-      synchronized (LagForecaster.this) {
-        long gapMs = timeMs - topic.sampledAtMs;
-        if (sampled.size() != topic.partitionCount
-            || sampled.stream().anyMatch(each -> each.lastCommit() == null)) {
-          topic.commits = null;
-          topic.partitionCount = sampled.size();
-        } else if (Math.abs(gapMs) >= PartitionProgress.MIN_INTERVAL_MS) {
-          addTotal(gapMs);
-          topic.sampledAtMs = timeMs;
-        }
-        return topic.commits == null ? LagForecast.UNKNOWN : topic.commits.forecast(timeMs);
-      }
-    }
+  @Nullable PartitionProgress find(TopicProgress topic, Log log, long nowMs) {
+    return partitions.get(new PartitionKey(topic, log), nowMs - LagForecast.TOLERATED_LAG_MS);
+  }
 
-    private void addTotal(long gapMs) {
-      List<Commit> lagging = new ArrayList<>();
-      long arrivals = 0;
-      for (PartitionProgress progress : sampled) {
-        Commit commit = progress.lastCommit();
-        if (commit != null && commit.backlog() > 0) {
-          lagging.add(commit);
-          arrivals += progress.arrivals();
-        }
-      }
-      Commit total = Commit.sum(lagging, timeMs);
-      if (topic.commits == null || gapMs < 0) {
-        topic.commits = new CommitSeries(total);
-        return;
-      }
-      topic.commits.addArrivals(arrivals, gapMs);
-      if (total.timeMs() > topic.commits.latest().timeMs()) {
-        topic.commits.add(total);
-      }
-    }
+  boolean isFull() {
+    return partitions.isFull();
   }
 }

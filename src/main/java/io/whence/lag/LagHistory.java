@@ -1,6 +1,5 @@
 package io.whence.lag;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +19,6 @@ public final class LagHistory {
    */
   private static final double AGE_BIAS_MS = 60_000;
 
-  @GuardedBy("this")
   private final ExpiringMap<Key, List<Sample>> series;
 
   /**
@@ -37,24 +35,17 @@ public final class LagHistory {
     series = new ExpiringMap<>(maxSeries);
   }
 
-  /**
-   * Records a group's total lag in a topic. Nothing is recorded if the lookup of any partition
-   * failed, because the total would then understate the lag.
-   */
   synchronized void add(String group, String topic, long nowMs, LagSum sum) {
-    List<Sample> samples = new ArrayList<>(samplesOf(group, topic, nowMs));
-    if (sum.partitionsWithKnownLag() == 0
-        || sum.partitionsFailed() > 0
-        || (!samples.isEmpty()
-            && nowMs - samples.get(samples.size() - 1).timeMs()
-                < PartitionProgress.MIN_INTERVAL_MS)) {
+    List<Sample> samples = series.use(new Key(group, topic), nowMs, ArrayList::new);
+    samples.removeIf(sample -> nowMs - sample.timeMs() > ExpiringMap.EXPIRY_MS);
+    if (!samples.isEmpty()
+        && nowMs - samples.get(samples.size() - 1).timeMs() < PartitionProgress.MIN_INTERVAL_MS) {
       return;
     }
     samples.add(new Sample(nowMs, sum.offsetLag(), sum.maxTimeLagMs().orElse(-1)));
     if (samples.size() > MAX_SAMPLES) {
       samples.remove(indexToEvict(samples, nowMs));
     }
-    series.put(new Key(group, topic), samples, nowMs);
   }
 
   /**
@@ -77,7 +68,7 @@ public final class LagHistory {
 
   /** Returns the samples of the last hour, oldest first. */
   synchronized List<Sample> samplesOf(String group, String topic, long nowMs) {
-    List<Sample> samples = series.get(new Key(group, topic), nowMs);
+    List<Sample> samples = series.get(new Key(group, topic), 0);
     return samples == null
         ? List.of()
         : samples.stream()

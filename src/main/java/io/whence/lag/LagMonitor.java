@@ -2,11 +2,11 @@ package io.whence.lag;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
+import io.whence.lookup.LookupOptions;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.remote.UnreadCache;
 import io.whence.resolve.LogView;
-import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -15,62 +15,63 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Measures consumer lag for one source (such as a Kafka cluster). It holds the state that the
- * periodic lag polls and the GetGroupLag calls share: record timestamps fetched from the brokers,
- * topic retention settings, and earlier lag samples for trends and history. The state is in memory
- * and limited to a fraction of the heap. Thread-safe.
+ * Measures consumer lag for one source (such as a Kafka cluster). The periodic polls and the
+ * GetGroupLag calls share fetched timestamps and the history. They keep separate samples, so that
+ * callers cannot affect an alert. The state is limited to a fraction of the heap. Thread-safe.
  */
 public final class LagMonitor {
-  private static final long UNREAD_CACHE_BYTES = Runtime.getRuntime().maxMemory() / 8;
-  private static final long TIMESTAMP_CACHE_BYTES =
-      Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
-  private static final long FORECAST_BYTES = Runtime.getRuntime().maxMemory() / 8;
-  private static final long HISTORY_BYTES = Runtime.getRuntime().maxMemory() / 16;
-  private static final int MAX_ENTRIES = 1_000_000;
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+  private static final int MAX_PARTITIONS = capacity(HEAP_BYTES / 6, LagForecaster.PARTITION_BYTES);
 
   private final InstantSource clock;
-  private final LagReader reader = new LagReader();
-
-  /** Caches summaries of the records that each consumer group has not read yet. */
+  private final AllowedDelays delays;
   private final UnreadCache cache =
       new UnreadCache(
-          maxEntries(UNREAD_CACHE_BYTES, UnreadCache.ENTRY_BYTES), TIMESTAMP_CACHE_BYTES);
-
-  private final RetentionCache retentionCache = new RetentionCache();
+          capacity(HEAP_BYTES / 8, UnreadCache.ENTRY_BYTES), Math.min(32 << 20, HEAP_BYTES / 16));
+  private final RetentionCache polledRetention = new RetentionCache();
+  private final RetentionCache calledRetention = new RetentionCache();
   private final SegmentAges segmentAges = new SegmentAges();
-  private final AbortedTails abortedTails = new AbortedTails();
-  private final LagForecaster forecaster =
-      new LagForecaster(maxEntries(FORECAST_BYTES, LagForecaster.PARTITION_BYTES));
+  private final AbortedTails abortedTails = new AbortedTails(MAX_PARTITIONS);
   private final LagHistory history =
-      new LagHistory(maxEntries(HISTORY_BYTES, LagHistory.SERIES_BYTES));
+      new LagHistory(capacity(HEAP_BYTES / 16, LagHistory.SERIES_BYTES));
+  private volatile LagForecaster polls = new LagForecaster(MAX_PARTITIONS);
+  private volatile LagForecaster calls = new LagForecaster(MAX_PARTITIONS / 4);
+  private long lastMs;
 
-  public LagMonitor(InstantSource clock) {
+  public LagMonitor(InstantSource clock, AllowedDelays delays) {
     this.clock = clock;
+    this.delays = delays;
   }
 
-  private static int maxEntries(long bytes, int entryBytes) {
-    return (int) Math.min(MAX_ENTRIES, bytes / entryBytes);
+  private static int capacity(long bytes, int entryBytes) {
+    return (int) Math.min(1_000_000, bytes / entryBytes);
   }
 
-  public long nowMs() {
-    return clock.millis();
+  /** Reads the clock. If it was set back, the samples are discarded. */
+  public synchronized long nowMs() {
+    long nowMs = clock.millis();
+    if (lastMs - nowMs > PartitionProgress.MIN_STALL_MS) {
+      polls = new LagForecaster(MAX_PARTITIONS);
+      calls = new LagForecaster(MAX_PARTITIONS / 4);
+    }
+    lastMs = nowMs;
+    return nowMs;
   }
 
   /**
-   * Starts measuring the lag in the given topics. The caller must already have checked that the
-   * topics' metadata is up to date.
+   * Starts measuring the lag in the given topics, as a poll if the lookups run in the background.
+   * The caller must already have checked that the topics' metadata is up to date.
    *
    * @param timeMs when the committed offsets were read, according to {@link #nowMs}
    */
   public Uni<Measurement> measure(
-      LogSource source,
-      Collection<String> topics,
-      IsolationLevel isolation,
-      long timeMs,
-      BrokerWait wait) {
-    return retentionCache
-        .read(source, topics, timeMs, wait)
-        .map(retentionByTopic -> new Measurement(source, retentionByTopic, isolation, timeMs));
+      LogSource source, Collection<String> topics, LookupOptions options, long timeMs) {
+    boolean isPoll = options.background();
+    LagForecaster polled = polls;
+    var context = new TopicLagSum.Context(isPoll ? polled : calls, polled, abortedTails, timeMs);
+    return (isPoll ? polledRetention : calledRetention)
+        .read(source, topics, timeMs, options.brokerWait())
+        .map(retention -> new Measurement(this, source, retention, options.isolation(), context));
   }
 
   AbortedTails abortedTails() {
@@ -81,66 +82,57 @@ public final class LagMonitor {
     cache.endPoll();
   }
 
+  boolean isFull() {
+    return polls.isFull();
+  }
+
   /** Measures lag for a single poll or GetGroupLag call. Thread-safe. */
-  public final class Measurement {
-    private final LogSource source;
-    private final Map<String, Retention> retentionByTopic;
-    private final IsolationLevel isolation;
-    private final long timeMs;
-
-    private Measurement(
-        LogSource source,
-        Map<String, Retention> retentionByTopic,
-        IsolationLevel isolation,
-        long timeMs) {
-      this.source = source;
-      this.retentionByTopic = retentionByTopic;
-      this.isolation = isolation;
-      this.timeMs = timeMs;
-    }
-
-    long timeMs() {
-      return timeMs;
-    }
-
+  public record Measurement(
+      LagMonitor monitor,
+      LogSource source,
+      Map<String, Retention> retentionByTopic,
+      IsolationLevel isolation,
+      TopicLagSum.Context context) {
     /** See {@link LagReader#lag}. */
-    public PartitionLag lag(
-        String topic, Optional<CommittedOffset> committed, LogView log, long nowMs) {
+    public PartitionLag lag(LagLookup lookup, LogView log, long nowMs) {
+      String topic = lookup.partition().topic();
+      Optional<CommittedOffset> committed = lookup.committed();
       // Read the topic ID after the log, so that a recreation of the topic in between is detected.
       Optional<TopicId> topicId = source.topic(topic).topicId();
-      var view = new UnreadCache.View(cache, retention(topic).mayCompact());
+      var view = new UnreadCache.View(monitor.cache, retention(topic).mayCompact());
       long maxAgeMs = retention(topic).maxAgeMs();
       committed.ifPresent(
           offset -> SegmentAges.requestFromPeer(log, offset.nextOffset(), maxAgeMs));
-      PartitionLag lag = reader.lag(committed, topicId, log, nowMs, view);
-      return segmentAges.addTo(lag, topic, log, maxAgeMs);
+      PartitionLag lag = LagReader.lag(committed, topicId, log, nowMs, view);
+      return monitor.segmentAges.addTo(lag, topic, log, maxAgeMs);
+    }
+
+    public long allowedDelayMs(String group) {
+      return monitor.delays.of(group);
     }
 
     /** Starts collecting a group's lag in a topic. */
-    public TopicLagSum sum(String group, String topic) {
+    public TopicLagSum sum(String group, String topic, Assignments assignments) {
       var key = new LagForecaster.Key(group, topic, isolation);
-      return new TopicLagSum(forecaster.sample(key, timeMs), retention(topic), abortedTails);
+      return new TopicLagSum(context, key, allowedDelayMs(group), retention(topic), assignments);
     }
 
-    /**
-     * Adds a group's total lag over all partitions of a topic to the history. Only lag measured
-     * with read_uncommitted is recorded.
-     */
+    /** Records the total lag of a whole topic, if it is complete and read uncommitted. */
     public void addToHistory(String group, String topic, LagSum sum) {
-      if (isolation == IsolationLevel.READ_UNCOMMITTED) {
-        history.add(group, topic, timeMs, sum);
+      if (isolation == IsolationLevel.READ_UNCOMMITTED && sum.isComplete()) {
+        monitor.history.add(group, topic, context.timeMs(), sum);
       }
     }
 
     /** Returns the samples of the last hour, oldest first. */
     public List<LagHistory.Sample> history(String group, String topic) {
-      return history.samplesOf(group, topic, timeMs);
+      return monitor.history.samplesOf(group, topic, context.timeMs());
     }
 
     private Retention retention(String topic) {
       Retention retention = retentionByTopic.getOrDefault(topic, Retention.UNKNOWN);
       // Kafka applies retention.ms to record timestamps, which an event-time source does not have.
-      return source.eventTime().isPresent() ? retention.withoutMaxAge() : retention;
+      return source.eventTime().isPresent() ? retention.withoutTimestamps() : retention;
     }
   }
 }

@@ -7,13 +7,20 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Holds the {@link LagMonitor} of each source. Thread-safe. */
 public final class LagMonitors {
   private final InstantSource clock;
+  private final Map<String, AllowedDelays> delays;
   private final Map<String, LagMonitor> bySource = new ConcurrentHashMap<>();
 
   public LagMonitors(InstantSource clock) {
+    this(clock, Map.of());
+  }
+
+  public LagMonitors(InstantSource clock, Map<String, AllowedDelays> delaysBySource) {
     this.clock = clock;
+    delays = delaysBySource;
   }
 
   public LagMonitor of(String source) {
-    return bySource.computeIfAbsent(source, name -> new LagMonitor(clock));
+    return bySource.computeIfAbsent(
+        source, name -> new LagMonitor(clock, delays.getOrDefault(name, AllowedDelays.DEFAULT)));
   }
 }

@@ -23,10 +23,4 @@ public record LagPollResult(
   public LagPollResult {
     lags = List.copyOf(lags);
   }
-
-  /** Creates a result without unreadable partitions. */
-  public LagPollResult(
-      List<TopicLag> lags, int unknownPartitions, int failedGroups, String problem) {
-    this(lags, unknownPartitions, 0, failedGroups, problem);
-  }
 }

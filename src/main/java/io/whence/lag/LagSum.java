@@ -1,5 +1,8 @@
 package io.whence.lag;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.math.LongMath;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -10,16 +13,12 @@ import org.jspecify.annotations.Nullable;
  * negative. Not thread-safe.
  */
 public final class LagSum {
-  private int partitionCount;
   private long offsetLag;
   private long recordLag;
   private long maxTimeLagMs = -1;
   private long maxSpanMs = -1;
-  private int withoutOffsetCount;
-  private int staleOffsetCount;
-  private int belowStartCount;
-  private int aheadOfEndCount;
-  private int failedCount;
+  private final Multiset<LagStatus> statuses = EnumMultiset.create(LagStatus.class);
+  private int assignedCount;
   private int withoutRecordLagCount;
   private int knownLagCount;
   private int unreadableCount;
@@ -34,12 +33,14 @@ public final class LagSum {
    */
   public void add(PartitionLag lag, LagForecast partitionForecast, boolean assigned) {
     add(lag);
+    assignedCount += assigned ? 1 : 0;
     if (lag.status().isKnown() || lag.status() == LagStatus.FAILED) {
       forecast = forecast == null ? partitionForecast : forecast.worst(partitionForecast);
     }
     if (assigned && lag.status() == LagStatus.NO_OFFSET) {
       assignedWithoutOffsetCount++;
-      uncommittedBacklog = saturatedAdd(uncommittedBacklog, lag.backlogOffsets().orElse(0));
+      uncommittedBacklog =
+          LongMath.saturatedAdd(uncommittedBacklog, lag.backlogOffsets().orElse(0));
     }
   }
 
@@ -47,11 +48,10 @@ public final class LagSum {
     knownLagCount += lag.status().isKnown() ? 1 : 0;
     unreadableCount += lag.fetchError() == null ? 0 : 1;
     timeLagUnknown |= lag.fetchError() != null || lag.isTimeLagUnknown();
-    partitionCount++;
-    countStatus(lag);
+    statuses.add(countedStatus(lag));
     withoutRecordLagCount += lag.status().isKnown() && lag.recordLag().isEmpty() ? 1 : 0;
-    offsetLag = saturatedAdd(offsetLag, lag.offsetLag().orElse(0));
-    recordLag = saturatedAdd(recordLag, lag.recordLag().orElse(0));
+    offsetLag = LongMath.saturatedAdd(offsetLag, lag.offsetLag().orElse(0));
+    recordLag = LongMath.saturatedAdd(recordLag, lag.recordLag().orElse(0));
     maxTimeLagMs = Math.max(maxTimeLagMs, lag.timeLagMs().orElse(-1));
     maxSpanMs = Math.max(maxSpanMs, lag.spanMs().orElse(-1));
   }
@@ -90,32 +90,17 @@ public final class LagSum {
             .orElse(null);
   }
 
-  private void countStatus(PartitionLag lag) {
-    switch (lag.status()) {
-      case CAUGHT_UP, BEHIND -> {}
-      case BELOW_START -> belowStartCount++;
-      case AHEAD_OF_END -> aheadOfEndCount++;
-      case NO_OFFSET -> withoutOffsetCount++;
-      case STALE_TOPIC -> staleOffsetCount++;
-      case UNKNOWN_TOPIC, UNKNOWN_PARTITION -> countNonexistentPartition(lag);
-      case FAILED -> failedCount++;
-    }
-  }
-
-  /**
-   * Counts a partition that does not exist. If the group has a committed offset for the partition,
-   * the topic must have been deleted, so the offset is counted as stale.
-   */
-  private void countNonexistentPartition(PartitionLag lag) {
-    if (lag.committedOffset().isPresent()) {
-      staleOffsetCount++;
-    } else {
-      withoutOffsetCount++;
-    }
+  /** A committed offset in a partition that does not exist belongs to a deleted topic. */
+  private static LagStatus countedStatus(PartitionLag lag) {
+    return switch (lag.status()) {
+      case UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
+          lag.committed() < 0 ? LagStatus.NO_OFFSET : LagStatus.STALE_TOPIC;
+      default -> lag.status();
+    };
   }
 
   public int partitionCount() {
-    return partitionCount;
+    return statuses.size();
   }
 
   public long offsetLag() {
@@ -145,25 +130,12 @@ public final class LagSum {
     return maxSpanMs < 0 || timeLagUnknown ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
   }
 
-  public int partitionsWithoutOffset() {
-    return withoutOffsetCount;
+  public int count(LagStatus status) {
+    return statuses.count(status);
   }
 
-  /** Returns the number of partitions whose offset belongs to a deleted or recreated topic. */
-  public int partitionsStale() {
-    return staleOffsetCount;
-  }
-
-  public int partitionsBelowStart() {
-    return belowStartCount;
-  }
-
-  public int partitionsAheadOfEnd() {
-    return aheadOfEndCount;
-  }
-
-  public int partitionsFailed() {
-    return failedCount;
+  int partitionsAssigned() {
+    return assignedCount;
   }
 
   /**
@@ -174,8 +146,13 @@ public final class LagSum {
     return withoutRecordLagCount;
   }
 
-  int partitionsWithKnownLag() {
-    return knownLagCount;
+  boolean hasKnownLag() {
+    return knownLagCount > 0;
+  }
+
+  /** Returns false if the totals are unknown, or understate the lag because a lookup failed. */
+  boolean isComplete() {
+    return hasKnownLag() && count(LagStatus.FAILED) == 0;
   }
 
   /** Returns the number of partitions whose next unread record could not be fetched. */
@@ -202,10 +179,5 @@ public final class LagSum {
       return LagForecast.UNKNOWN;
     }
     return uncommittedBacklog > 0 ? forecast.worst(LagForecast.UNKNOWN) : forecast;
-  }
-
-  private static long saturatedAdd(long sum, long addend) {
-    long total = sum + addend;
-    return total < 0 ? Long.MAX_VALUE : total;
   }
 }

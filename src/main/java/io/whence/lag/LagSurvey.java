@@ -1,11 +1,12 @@
 package io.whence.lag;
 
-import com.google.common.collect.Lists;
 import io.smallrye.mutiny.Uni;
-import io.whence.commit.CommittedOffset;
 import io.whence.commit.DescribedGroups;
+import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
+import io.whence.commit.GroupOffsets;
 import io.whence.commit.GroupReadResult;
+import io.whence.commit.Membership;
 import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
 import io.whence.lookup.PartitionLookups;
@@ -26,97 +27,29 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Polls the lag of many consumer groups in one source (such as a Kafka cluster), and sums each
  * group's lag by topic. It covers the partitions that have a committed offset or are assigned to a
  * member, and never reports an unknown lag as 0. It waits for brokers and reads files, so it must
- * not run on an event loop. Thread-safe.
+ * not run on an event loop. Polls of one monitor must not overlap.
  */
-public final class LagSurvey {
-  private static final IsolationLevel ISOLATION = IsolationLevel.READ_UNCOMMITTED;
+public record LagSurvey(
+    LogSource source,
+    GroupOffsets offsets,
+    Predicate<String> groupFilter,
+    LagMonitor monitor,
+    Supplier<PeerViews> peers) {
 
-  private final LogSource source;
-  private final Supplier<GroupReadResult> groupReader;
-  private final BiFunction<Collection<String>, BrokerWait, Uni<DescribedGroups>> groupDescriber;
-  private final LagMonitor monitor;
-  private final Supplier<PeerViews> peers;
+  /** A group's lookups, and their results in the same order. */
+  record PolledGroup(
+      String name, Assignments assignments, List<LagLookup> lookups, List<PartitionLag> lags) {}
 
-  /** Creates a survey that neither describes group members nor queries other Whence nodes. */
-  public LagSurvey(LogSource source, Supplier<GroupReadResult> groupReader, LagMonitor monitor) {
-    this(
-        source,
-        groupReader,
-        (names, wait) -> DescribedGroups.none(),
-        monitor,
-        () -> PeerViews.NONE);
-  }
-
-  /**
-   * Creates a survey.
-   *
-   * @param groupReader reads the groups to poll
-   * @param groupDescriber describes the groups that may have members
-   */
-  public LagSurvey(
-      LogSource source,
-      Supplier<GroupReadResult> groupReader,
-      BiFunction<Collection<String>, BrokerWait, Uni<DescribedGroups>> groupDescriber,
-      LagMonitor monitor,
-      Supplier<PeerViews> peers) {
-    this.source = source;
-    this.groupReader = groupReader;
-    this.groupDescriber = groupDescriber;
-    this.monitor = monitor;
-    this.peers = peers;
-  }
-
-  /**
-   * The key of a lag lookup. Groups with the same committed offset in a partition share a lookup.
-   */
-  private record Lookup(TopicPartition partition, Optional<CommittedOffset> committed, int hash) {
-    Lookup(Group group, TopicPartition partition) {
-      this(partition, group.offset(partition));
-    }
-
-    private Lookup(TopicPartition partition, Optional<CommittedOffset> committed) {
-      this(partition, committed, 31 * partition.hashCode() + committed.hashCode());
-    }
-
-    /** The hash is computed once, because a poll hashes each of its many lookups several times. */
-    @Override
-    public int hashCode() {
-      return hash;
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Lookup lookup
-          && partition.equals(lookup.partition)
-          && committed.equals(lookup.committed);
-    }
-  }
-
-  /**
-   * A group's lag lookups and assigned partitions. {@code assigned} is empty if the group's members
-   * are unknown.
-   */
-  private record PolledGroup(
-      String name, List<Lookup> lookups, Optional<Set<TopicPartition>> assigned) {
-    static PolledGroup of(Group group, Optional<Set<TopicPartition>> assigned) {
-      List<Lookup> lookups = new ArrayList<>();
-      group.partitions().forEach(partition -> lookups.add(new Lookup(group, partition)));
-      for (TopicPartition partition : assigned.orElse(Set.of())) {
-        if (group.offset(partition).isEmpty()) {
-          lookups.add(new Lookup(group, partition));
-        }
-      }
-      return new PolledGroup(group.name(), lookups, assigned);
-    }
-  }
+  private record Results(
+      LagMonitor.Measurement measurement, Function<LagLookup, PartitionLag> lags) {}
 
   /**
    * Runs one poll. The committed offsets of all groups are read before any log is read. Because
@@ -126,81 +59,84 @@ public final class LagSurvey {
    * @throws WhenceException if no group can be read, or if the poll is cancelled
    */
   public LagPollResult poll(Cancellation cancellation) {
-    GroupReadResult groupsRead = groupReader.get();
+    GroupReadResult groupsRead = offsets.groups(groupFilter);
     long nowMs = monitor.nowMs();
-    List<WhenceException> failures = new ArrayList<>(groupsRead.failures());
-    List<PolledGroup> polledGroups = withAssignments(groupsRead.groups(), failures, cancellation);
-    List<Lookup> keys = polledGroups.stream().flatMap(group -> group.lookups().stream()).toList();
-    Results results = BrokerWait.block(cancellation, wait -> readAll(keys, ISOLATION, nowMs, wait));
-    Set<Lookup> possiblyAborted = new HashSet<>();
-    PollTotals totals = new PollTotals(results.measurement());
-    failures.forEach(totals::addFailedGroup);
-    for (PolledGroup group : polledGroups) {
+    PollTotals totals = new PollTotals();
+    groupsRead.failures().forEach(totals::addFailedGroup);
+    List<PolledGroup> groups = withAssignments(groupsRead.groups(), totals, cancellation);
+    List<LagLookup> keys = groups.stream().flatMap(group -> group.lookups.stream()).toList();
+    Results results =
+        BrokerWait.block(
+            cancellation, wait -> readAll(keys, IsolationLevel.READ_UNCOMMITTED, nowMs, wait));
+    List<String> belowStart = new ArrayList<>();
+    for (PolledGroup group : groups) {
+      group.lookups.forEach(key -> group.lags.add(totals.checked(() -> results.lags.apply(key))));
+      if (group.lags.stream().anyMatch(lag -> lag.status() == LagStatus.BELOW_START)) {
+        belowStart.add(group.name);
+      }
+    }
+    FetchedGroups later =
+        BrokerWait.block(cancellation, wait -> LagReader.readAgain(offsets, belowStart, wait));
+    Set<LagLookup> possiblyAborted = new HashSet<>();
+    for (PolledGroup group : groups) {
       cancellation.check();
-      List<Lookup> lookups = group.lookups();
-      totals.add(
-          group.name(),
-          Lists.transform(lookups, Lookup::partition),
-          group.assigned(),
-          index -> results.lags().apply(lookups.get(index)),
-          index -> possiblyAborted.add(lookups.get(index)));
+      totals.add(results.measurement, group, later, possiblyAborted);
     }
     if (!possiblyAborted.isEmpty()) {
       findAbortedTails(List.copyOf(possiblyAborted), nowMs, cancellation);
     }
     monitor.endPoll();
-    return totals.result();
+    return totals.result(monitor.isFull());
   }
 
   /** Repeats lookups as a read committed consumer, for the next poll to use. */
-  private void findAbortedTails(List<Lookup> keys, long nowMs, Cancellation cancellation) {
+  private void findAbortedTails(List<LagLookup> keys, long nowMs, Cancellation cancellation) {
     Results results =
         BrokerWait.block(
             cancellation, wait -> readAll(keys, IsolationLevel.READ_COMMITTED, nowMs, wait));
-    for (Lookup key : keys) {
+    for (LagLookup key : keys) {
       try {
-        monitor.abortedTails().add(key.partition(), results.lags().apply(key));
+        monitor.abortedTails().add(key.partition(), results.lags.apply(key));
       } catch (WhenceException e) {
-        cancellation.check(); // The partition stays stalled, so the next poll tries again.
+        cancellation.check(); // The records keep waiting, so the next poll tries again.
       }
     }
   }
 
   private List<PolledGroup> withAssignments(
-      Collection<Group> allGroups, List<WhenceException> failures, Cancellation cancellation) {
-    List<String> possiblyActiveGroups =
-        allGroups.stream().filter(LagSurvey::mayHaveMembers).map(Group::name).toList();
+      Collection<Group> groups, PollTotals totals, Cancellation cancellation) {
+    Predicate<Group> mayHaveMembers = group -> group.state().memberCount() != 0;
+    List<String> names = groups.stream().filter(mayHaveMembers).map(Group::name).toList();
     DescribedGroups described =
-        BrokerWait.block(cancellation, wait -> groupDescriber.apply(possiblyActiveGroups, wait));
-    List<PolledGroup> polledGroups = new ArrayList<>();
-    for (Group group : allGroups) {
-      Optional<Set<TopicPartition>> assigned = Optional.empty();
+        BrokerWait.block(cancellation, wait -> offsets.describe(names, wait));
+    List<PolledGroup> polled = new ArrayList<>();
+    for (Group group : groups) {
+      Assignments assignments = Assignments.UNKNOWN;
       try {
-        assigned =
-            mayHaveMembers(group)
-                ? described.membership(group.name()).map(membership -> membership.owners().keySet())
-                : Optional.of(Set.of());
+        assignments =
+            mayHaveMembers.test(group)
+                ? described.membership(group.name()).map(Assignments::of).orElse(assignments)
+                : Assignments.of(Membership.ABSENT);
       } catch (WhenceException e) {
-        failures.add(e);
+        totals.addFailedGroup(e);
       }
-      polledGroups.add(PolledGroup.of(group, assigned));
+      List<LagLookup> lookups = new ArrayList<>();
+      group.partitions().forEach(each -> lookups.add(new LagLookup(each, group.offset(each))));
+      assignments.partitions().stream()
+          .filter(each -> group.offset(each).isEmpty())
+          .forEach(each -> lookups.add(new LagLookup(each, Optional.empty())));
+      polled.add(new PolledGroup(group.name(), assignments, lookups, new ArrayList<>()));
     }
-    polledGroups.sort(Comparator.comparing(PolledGroup::name));
-    return polledGroups;
+    polled.sort(Comparator.comparing(PolledGroup::name));
+    return polled;
   }
-
-  private static boolean mayHaveMembers(Group group) {
-    return group.state().memberCount() != 0;
-  }
-
-  private record Results(LagMonitor.Measurement measurement, Function<Lookup, PartitionLag> lags) {}
 
   /**
    * Runs all lookups. A poll never scans records that Whence has not indexed. If a group is far
    * behind in an unindexed partition, the number of unread records is therefore not reported.
    */
   private Uni<Results> readAll(
-      List<Lookup> keys, IsolationLevel isolation, long nowMs, BrokerWait wait) {
+      List<LagLookup> keys, IsolationLevel isolation, long nowMs, BrokerWait wait) {
     LookupOptions options =
         new LookupOptions(isolation, ScanLimits.POLL, peers.get(), wait)
             .withoutIndexRequests()
@@ -210,74 +146,43 @@ public final class LagSurvey {
         .chain(
             lookups ->
                 monitor
-                    .measure(source, topics, isolation, nowMs, wait)
-                    .chain(measurement -> readAll(lookups, keys, measurement)));
-  }
-
-  private Uni<Results> readAll(
-      PartitionLookups lookups, List<Lookup> keys, LagMonitor.Measurement measurement) {
-    return prefetchBounds(lookups, keys)
-        .chain(() -> read(lookups, keys, measurement))
-        .chain(
-            lags ->
-                source.cluster().isEmpty()
-                    ? Uni.createFrom().item(lags)
-                    : retryUnindexedOnBrokers(lookups.withoutPeers(), keys, lags, measurement))
-        .map(lags -> new Results(measurement, lags));
+                    .measure(source, topics, options, nowMs)
+                    .call(() -> prefetchBounds(lookups, keys))
+                    .chain(measurement -> read(lookups, keys, measurement, nowMs)));
   }
 
   /**
    * Prefetches the log bounds of partitions that Whence has not indexed. This is much cheaper than
-   * making each group's lookup wait for them separately. This step is skipped when Whence runs as a
-   * multi-node cluster, because the other nodes return the bounds with their results.
+   * making each group's lookup wait for them separately. In a Whence cluster, the other nodes
+   * return the bounds with their results.
    */
-  private Uni<?> prefetchBounds(PartitionLookups lookups, List<Lookup> keys) {
+  private Uni<?> prefetchBounds(PartitionLookups lookups, List<LagLookup> keys) {
     if (source.cluster().isPresent()) {
       return Uni.createFrom().voidItem();
     }
     return lookups.run(
-        keys.stream().map(Lookup::partition).distinct().toList(),
+        keys.stream().map(LagLookup::partition).distinct().toList(),
         FreshnessRule.<TopicPartition, LogBounds>always(),
         (name, partition) -> partition.view().bounds());
   }
 
-  /**
-   * Retries lookups directly against the brokers if they failed because another Whence node's index
-   * starts after the committed offset.
-   */
-  private Uni<Function<Lookup, PartitionLag>> retryUnindexedOnBrokers(
-      PartitionLookups brokerLookups,
-      List<Lookup> keys,
-      Function<Lookup, PartitionLag> results,
-      LagMonitor.Measurement measurement) {
-    Set<Lookup> unindexed = new HashSet<>();
-    for (Lookup lookup : keys) {
-      try {
-        var unused = results.apply(lookup);
-      } catch (RuntimeException e) {
-        if (brokerLookups.reads().canFallBack(e)) {
-          unindexed.add(lookup);
-        }
-      }
-    }
-    return read(brokerLookups, List.copyOf(unindexed), measurement)
-        .map(retried -> lookup -> (unindexed.contains(lookup) ? retried : results).apply(lookup));
-  }
-
-  private Uni<Function<Lookup, PartitionLag>> read(
-      PartitionLookups lookups, List<Lookup> keys, LagMonitor.Measurement measurement) {
-    return lookups
-        .run(
+  private Uni<Results> read(
+      PartitionLookups lookups,
+      List<LagLookup> keys,
+      LagMonitor.Measurement measurement,
+      long nowMs) {
+    return LagLookup.runAll(
+            lookups,
             keys,
-            Lookup::partition,
-            FreshnessRule.<Lookup, PartitionLag>always(),
+            FreshnessRule.<LagLookup, PartitionLag>always(),
             (key, partition) -> {
               // Force a new log snapshot, because the segment files of an earlier snapshot may be
               // deleted during a slow poll.
               lookups.reads().discard(key.partition());
-              return measurement.lag(
-                  key.partition().topic(), key.committed(), partition.view(), measurement.timeMs());
-            })
-        .map(results -> results::of);
+              return measurement.lag(key, partition.view(), nowMs);
+            },
+            // Another node's index may start after the committed offset.
+            failure -> source.cluster().isPresent() && lookups.reads().canFallBack(failure))
+        .map(lags -> new Results(measurement, lags));
   }
 }

@@ -1,18 +1,15 @@
 package io.whence.lag;
 
-import io.whence.lag.TopicLagSum.Assigned;
+import io.whence.commit.FetchedGroups;
 import io.whence.model.ErrorReason;
-import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /** Sums the per-partition results of one consumer lag poll by group and topic. Not thread-safe. */
 final class PollTotals {
@@ -22,7 +19,9 @@ final class PollTotals {
   static final String NO_TIMESTAMP_MESSAGE =
       "a group's next unread record has no timestamp or usable event time, so its time lag is unknown; 'whence lag' shows the partition";
 
-  private final LagMonitor.Measurement measurement;
+  private static final String FULL_MESSAGE =
+      "the heap cannot track all committed offsets, so some groups raise no alert; raise the heap size or narrow lag-groups";
+
   private final List<TopicLag> lags = new ArrayList<>();
   private int unknownLagCount;
   private int unreadableCount;
@@ -30,61 +29,48 @@ final class PollTotals {
   private String firstProblem = "";
   private String missingAclMessage = "";
 
-  PollTotals(LagMonitor.Measurement measurement) {
-    this.measurement = measurement;
-  }
-
   void addFailedGroup(WhenceException failure) {
     failedGroups++;
     recordProblem(failure.getMessage());
   }
 
-  /**
-   * Adds the lag of all partitions of a group.
-   *
-   * @param assigned the partitions assigned to the group's members; empty if the group's members
-   *     are unknown
-   * @param results returns the lag for an index into {@code partitions}, or throws the exception
-   *     with which that lookup failed
-   * @param onPossiblyAborted receives the index of each stalled partition whose unread records may
-   *     all be aborted
-   */
+  /** Adds a group. {@code later} is for {@link LagReader#confirmLoss}. */
   void add(
-      String group,
-      List<TopicPartition> partitions,
-      Optional<Set<TopicPartition>> assigned,
-      IntFunction<PartitionLag> results,
-      IntConsumer onPossiblyAborted) {
+      LagMonitor.Measurement measurement,
+      LagSurvey.PolledGroup group,
+      FetchedGroups later,
+      Set<LagLookup> possiblyAborted) {
+    String name = group.name();
     Map<String, TopicLagSum> sums = new TreeMap<>();
-    Map<String, Integer> assignedCounts = new HashMap<>();
-    for (int i = 0; i < partitions.size(); i++) {
-      TopicPartition partition = partitions.get(i);
-      boolean isAssigned = assigned.isPresent() && assigned.get().contains(partition);
-      assignedCounts.merge(partition.topic(), isAssigned ? 1 : 0, Integer::sum);
-      PartitionLag lag = lag(i, results);
-      Assigned assignment =
-          isAssigned ? Assigned.YES : assigned.isPresent() ? Assigned.NO : Assigned.UNKNOWN;
-      LagForecast forecast =
-          sums.computeIfAbsent(partition.topic(), topic -> measurement.sum(group, topic))
-              .add(partition, lag, assignment);
-      if (isAssigned && forecast.trend() == LagTrend.STALLED && AbortedTails.isPossible(lag)) {
-        onPossiblyAborted.accept(i);
+    for (int i = 0; i < group.lookups().size(); i++) {
+      LagLookup lookup = group.lookups().get(i);
+      PartitionLag lag;
+      try {
+        lag = LagReader.confirmLoss(group.lags().get(i), name, lookup.partition(), later);
+      } catch (WhenceException e) {
+        lag = failed(e);
       }
+      var unused =
+          sums.computeIfAbsent(
+                  lookup.partition().topic(),
+                  topic -> measurement.sum(name, topic, group.assignments()))
+              .add(lookup, lag);
     }
     sums.forEach(
         (topic, topicSum) -> {
           LagSum sum = topicSum.finish(true);
-          measurement.addToHistory(group, topic, sum);
-          if (sum.partitionsWithKnownLag() > 0 || sum.partitionsUncommitted() > 0) {
-            int count = assigned.isPresent() ? assignedCounts.getOrDefault(topic, 0) : -1;
-            lags.add(TopicLag.of(group, topic, sum, count));
+          measurement.addToHistory(name, topic, sum);
+          possiblyAborted.addAll(topicSum.possiblyAborted());
+          if (sum.hasKnownLag() || sum.partitionsUncommitted() > 0) {
+            lags.add(topicSum.conclude());
           }
         });
   }
 
-  private PartitionLag lag(int index, IntFunction<PartitionLag> results) {
+  /** Returns a lookup's result, and counts it if it is unknown. */
+  PartitionLag checked(Supplier<PartitionLag> result) {
     try {
-      PartitionLag lag = results.apply(index);
+      PartitionLag lag = result.get();
       WhenceException error = lag.fetchError();
       if (error != null && lag.lacksReadAcl()) {
         unreadableCount++;
@@ -104,10 +90,14 @@ final class PollTotals {
               || failure.reason() == ErrorReason.UNKNOWN_PARTITION)) {
         return PartitionLag.none(LagStatus.UNKNOWN_PARTITION, Optional.empty());
       }
-      unknownLagCount++;
-      recordProblem(String.valueOf(e.getMessage()));
-      return PartitionLag.none(LagStatus.FAILED, Optional.empty());
+      return failed(e);
     }
+  }
+
+  private PartitionLag failed(RuntimeException cause) {
+    unknownLagCount++;
+    recordProblem(String.valueOf(cause.getMessage()));
+    return PartitionLag.none(LagStatus.FAILED, Optional.empty());
   }
 
   private void recordProblem(String cause) {
@@ -121,7 +111,8 @@ final class PollTotals {
    * operator may have withheld the ACL deliberately, and the message would then permanently hide
    * other problems.
    */
-  LagPollResult result() {
+  LagPollResult result(boolean isFull) {
+    recordProblem(isFull ? FULL_MESSAGE : "");
     return new LagPollResult(
         lags,
         unknownLagCount,

@@ -13,10 +13,12 @@ import java.util.OptionalLong;
  * @param mayCompact false only if {@code cleanup.policy} is known not to include {@code compact}
  * @param maxAgeMs {@code retention.ms}; negative if it is unlimited, unknown or does not apply
  * @param maxBytes {@code retention.bytes}; negative in the same cases
+ * @param tiered whether the log has remote segments, whose size brokers do not report
  * @param sizes the known log sizes in bytes, by partition
  */
-record Retention(boolean mayCompact, long maxAgeMs, long maxBytes, Map<Integer, Long> sizes) {
-  static final Retention UNKNOWN = new Retention(true, -1, -1, Map.of());
+record Retention(
+    boolean mayCompact, long maxAgeMs, long maxBytes, boolean tiered, Map<Integer, Long> sizes) {
+  static final Retention UNKNOWN = new Retention(true, -1, -1, false, Map.of());
 
   /** The unread records must span this long to show the rate at which a log grows. */
   private static final long MIN_RATE_WINDOW_MS = 60_000;
@@ -34,6 +36,7 @@ record Retention(boolean mayCompact, long maxAgeMs, long maxBytes, Map<Integer, 
         policies.contains("compact"),
         deletes ? parseLongSetting(config, "retention.ms") : -1,
         deletes ? parseLongSetting(config, "retention.bytes") : -1,
+        Boolean.parseBoolean(config.get("remote.storage.enable")),
         Map.of());
   }
 
@@ -43,38 +46,52 @@ record Retention(boolean mayCompact, long maxAgeMs, long maxBytes, Map<Integer, 
   }
 
   Retention withSizes(Map<Integer, Long> sizesByPartition) {
-    return new Retention(mayCompact, maxAgeMs, maxBytes, sizesByPartition);
+    return new Retention(mayCompact, maxAgeMs, maxBytes, tiered, sizesByPartition);
   }
 
-  Retention withoutMaxAge() {
-    return new Retention(mayCompact, -1, maxBytes, sizes);
+  /** If the age limit cannot be evaluated, the size limit alone would overstate the margin. */
+  Retention withoutTimestamps() {
+    return new Retention(mayCompact, -1, maxAgeMs < 0 ? maxBytes : -1, tiered, sizes);
   }
 
-  /** Returns the least time until Kafka can delete the next unread record. */
-  OptionalLong marginMs(int partition, PartitionLag lag) {
-    if (lag.timeLagMs().isEmpty()) {
-      return OptionalLong.empty();
-    }
-    long ageMs = Math.min(lag.timeLagMs().getAsLong(), lag.segmentAgeMs());
-    return LagForecast.min(
-        maxAgeMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, maxAgeMs - ageMs)),
-        sizeMarginMs(sizes.getOrDefault(partition, 0L), lag, ageMs));
+  /** Returns whether a record has used up half of its time, and has little left. */
+  static boolean isAtRisk(OptionalLong marginMs, PartitionLag lag, long waitMs) {
+    long delayMs = Math.min(ageMs(lag), waitMs);
+    return delayMs >= LagForecast.TOLERATED_LAG_MS
+        && marginMs.orElse(Long.MAX_VALUE) < Math.min(LagForecast.AT_RISK_MS, delayMs);
+  }
+
+  private static long ageMs(PartitionLag lag) {
+    return Math.min(lag.timeLagMs().orElse(-1), lag.segmentAgeMs());
   }
 
   /**
-   * Kafka keeps a record until {@code retention.bytes} have been written after it. A log far below
-   * that limit gives no estimate, because its size may mostly be records below the log start.
+   * Returns the least time until Kafka can delete the next unread record. If the size limit cannot
+   * be evaluated, that is unknown, or 0 for a record that the age limit alone puts at risk.
    */
-  private OptionalLong sizeMarginMs(long sizeBytes, PartitionLag lag, long ageMs) {
-    if (maxBytes < 0 || sizeBytes <= maxBytes / 2 || ageMs < MIN_RATE_WINDOW_MS) {
-      return OptionalLong.empty();
+  OptionalLong marginMs(int partition, PartitionLag lag, long waitMs) {
+    if (lag.status() == LagStatus.BELOW_START) {
+      return OptionalLong.of(0);
     }
+    long ageMs = ageMs(lag);
+    OptionalLong byAge =
+        maxAgeMs < 0 || ageMs < 0
+            ? OptionalLong.empty()
+            : OptionalLong.of(Math.max(0, maxAgeMs - ageMs));
+    if (maxBytes < 0) {
+      return byAge;
+    }
+    long sizeBytes = tiered ? 0 : sizes.getOrDefault(partition, 0L);
+    long windowMs = Math.min(ageMs, waitMs);
+    if (sizeBytes == 0 || windowMs < MIN_RATE_WINDOW_MS) {
+      return isAtRisk(byAge, lag, waitMs) ? OptionalLong.of(0) : OptionalLong.empty();
+    }
+    // Kafka keeps a record until retention.bytes have been written after it.
     LogBounds bounds = lag.bounds().orElseThrow();
-    double unreadShare =
-        (double) lag.offsetLag().orElseThrow()
-            / (double) (bounds.endOffset() - bounds.logStartOffset());
-    double unreadBytes = unreadShare * (double) sizeBytes;
-    return OptionalLong.of(
-        (long) Math.max(0, (double) ageMs * ((double) maxBytes / unreadBytes - 1)));
+    double bytesPerOffset =
+        (double) sizeBytes / (double) (bounds.endOffset() - bounds.logStartOffset());
+    double unreadBytes = bytesPerOffset * (double) lag.offsetLag().orElseThrow();
+    double bySizeMs = (double) windowMs * ((double) maxBytes / unreadBytes - 1);
+    return LagForecast.min(byAge, OptionalLong.of((long) Math.max(0, bySizeMs)));
   }
 }

@@ -1,6 +1,7 @@
 package io.whence.lag;
 
 import io.whence.model.UnreadRecords;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -10,6 +11,7 @@ import java.util.OptionalLong;
  * @param recordLag the number of unread records, or {@link UnreadRecords#UNCOUNTED}
  * @param timeLagMs the largest time lag (the age of the first unread record) of any partition;
  *     negative if unknown
+ * @param verdicts whether each rule is violated; a rule is absent if that is unknown
  */
 public record TopicLag(
     String group,
@@ -18,7 +20,8 @@ public record TopicLag(
     long recordLag,
     long timeLagMs,
     LagForecast forecast,
-    Assignment assignment) {
+    Assignment assignment,
+    Map<LagRule, Boolean> verdicts) {
 
   /**
    * The partitions that are assigned to the group's members.
@@ -28,33 +31,12 @@ public record TopicLag(
    * @param uncommittedPartitions the number of assigned partitions without a committed offset
    * @param uncommittedBacklog the total backlog, in offsets, of the uncommitted partitions
    */
-  public record Assignment(int partitions, int uncommittedPartitions, long uncommittedBacklog) {
-    public static final Assignment NONE = new Assignment(0, 0, 0);
-  }
+  public record Assignment(int partitions, int uncommittedPartitions, long uncommittedBacklog) {}
 
   public TopicLag {
     if (recordLag < UnreadRecords.UNCOUNTED) {
       throw new IllegalArgumentException("invalid unread record count: " + recordLag);
     }
-  }
-
-  /** Creates an instance with an unknown forecast, for a group that has no assigned partitions. */
-  public TopicLag(String group, String topic, long offsetLag, long recordLag, long timeLagMs) {
-    this(group, topic, offsetLag, recordLag, timeLagMs, LagForecast.UNKNOWN, Assignment.NONE);
-  }
-
-  static TopicLag of(String group, String topic, LagSum sum, int assignedPartitions) {
-    boolean isLagKnown = sum.partitionsWithKnownLag() > 0;
-    return new TopicLag(
-        group,
-        topic,
-        isLagKnown ? sum.offsetLag() : -1,
-        isLagKnown && sum.partitionsWithoutRecordLag() == 0
-            ? sum.recordLag()
-            : UnreadRecords.UNCOUNTED,
-        sum.maxTimeLagMs().orElse(-1),
-        sum.forecast(),
-        new Assignment(assignedPartitions, sum.partitionsUncommitted(), sum.uncommittedBacklog()));
   }
 
   /** Returns {@link #timeLagMs}, or empty if it is unknown. */

@@ -5,7 +5,14 @@ import java.util.Map;
 
 /** The errors of calls that read records. Each names its topic and partition. */
 public final class ReadErrors {
+  /** Identifies the failure by its text, which also survives a stopped scan and an older peer. */
+  public static final String DELETED_DURING_REQUEST = "was deleted or truncated during the request";
+
   private ReadErrors() {}
+
+  public static boolean isDeletedDuringRequest(RuntimeException failure) {
+    return failure instanceof WhenceException e && e.getMessage().contains(DELETED_DURING_REQUEST);
+  }
 
   public static WhenceException offsetOutOfRange(TopicPartition partition, long offset) {
     return WhenceException.of(

@@ -1,6 +1,7 @@
 package io.whence.ops;
 
 import java.util.List;
+import picocli.CommandLine.Spec;
 
 /**
  * The metrics of Kafka sources. A followed partition is one that Whence replicates locally, and the
@@ -16,6 +17,7 @@ enum KafkaMetric implements Metric {
       Kind.GAUGE,
       "1 once the cluster's topics have been listed, even if replicas are not open yet; otherwise 0.",
       "source"),
+  TOPICS("whence.kafka.topics", Kind.GAUGE, "Topics served, indexed or not.", "source"),
   PARTITIONS("whence.kafka.partitions", Kind.GAUGE, "Followed partitions.", "source"),
   CAUGHT_UP_PARTITIONS(
       "whence.kafka.caught.up.partitions",

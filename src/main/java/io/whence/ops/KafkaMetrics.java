@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -40,10 +41,14 @@ public class KafkaMetrics {
    * @param topicsListed whether the topics have been listed since startup
    */
   public Runnable registerPartitionGauges(
-      String source, BooleanSupplier topicsListed, Supplier<SourceHealth> health) {
+      String source,
+      BooleanSupplier topicsListed,
+      IntSupplier topicCount,
+      Supplier<SourceHealth> health) {
     List<Meter> gauges =
         List.of(
             KafkaMetric.LISTED.gauge(registry, () -> topicsListed.getAsBoolean() ? 1 : 0, source),
+            KafkaMetric.TOPICS.gauge(registry, topicCount::getAsInt, source),
             gauge(KafkaMetric.PARTITIONS, source, health, Partitions::replicaCount),
             gauge(KafkaMetric.CAUGHT_UP_PARTITIONS, source, health, Partitions::caughtUp),
             gauge(KafkaMetric.ANSWERING_PARTITIONS, source, health, Partitions::serving),

@@ -1,5 +1,7 @@
 package io.whence.ops;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
@@ -9,17 +11,19 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.whence.lag.LagForecast;
 import io.whence.lag.LagPollResult;
+import io.whence.lag.LagRule;
 import io.whence.lag.LagTrend;
 import io.whence.lag.TopicLag;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes one source's consumer lag as gauges, with a bounded number of series. Each group-topic
@@ -53,7 +57,7 @@ public final class LagGauges implements AutoCloseable {
 
   private final int maxSeries;
   private final MeterRegistry registry;
-  private final Map<LagMetric, MultiGauge> gauges = new EnumMap<>(LagMetric.class);
+  private final List<Column> columns = new ArrayList<>();
   private final Timer polls;
   private final Counter failedPolls;
   private final List<Meter> meters;
@@ -88,6 +92,9 @@ public final class LagGauges implements AutoCloseable {
     }
   }
 
+  /** A gauge, and the rows that are registered in it. */
+  private record Column(MultiGauge gauge, ToDoubleFunction<TopicLag> value, List<Series> rows) {}
+
   private record Series(String group, String topic) {
     Tags tags() {
       return Tags.of("group", group, "topic", topic);
@@ -116,9 +123,12 @@ public final class LagGauges implements AutoCloseable {
     }
     this.maxSeries = maxSeries;
     this.registry = registry;
-    VALUE_FUNCTIONS.keySet().stream()
-        .filter(selected::includes)
-        .forEach(metric -> gauges.put(metric, multiGauge(metric, source)));
+    Tags tags = Tags.of("source", source);
+    VALUE_FUNCTIONS.forEach((metric, value) -> addColumn(selected, metric, tags, value));
+    for (LagRule rule : LagRule.values()) {
+      Tags ruleTags = tags.and("rule", rule.name().toLowerCase(Locale.ROOT));
+      addColumn(selected, LagMetric.VIOLATED, ruleTags, lag -> verdict(lag.verdicts().get(rule)));
+    }
     polls = LagMetric.POLL.timer(registry, source);
     failedPolls = LagMetric.FAILED_POLLS.counter(registry, source);
     meters =
@@ -131,12 +141,13 @@ public final class LagGauges implements AutoCloseable {
             LagMetric.FAILED_GROUPS.gauge(registry, () -> failedGroups, source));
   }
 
-  /** Creates a gauge with the source label. Each of its rows adds the group and topic labels. */
-  private MultiGauge multiGauge(LagMetric metric, String source) {
-    return MultiGauge.builder(metric.spec().name())
-        .description(metric.spec().description())
-        .tags(Tags.of("source", source))
-        .register(registry);
+  /** Creates a gauge if it is selected. Each of its rows adds the group and topic labels. */
+  private void addColumn(
+      Selection selected, LagMetric metric, Tags tags, ToDoubleFunction<TopicLag> value) {
+    if (selected.includes(metric)) {
+      var gauge = MultiGauge.builder(metric.spec().name()).description(metric.spec().description());
+      columns.add(new Column(gauge.tags(tags).register(registry), value, new ArrayList<>()));
+    }
   }
 
   /**
@@ -180,8 +191,7 @@ public final class LagGauges implements AutoCloseable {
       putSeries(next, OVERFLOW, current.values().stream().reduce(LagGauges::sum).orElseThrow());
     }
     published = next;
-    gauges.forEach(
-        (metric, gauge) -> publish(gauge, Objects.requireNonNull(VALUE_FUNCTIONS.get(metric))));
+    columns.forEach(this::publish);
   }
 
   /**
@@ -217,6 +227,10 @@ public final class LagGauges implements AutoCloseable {
 
   private static double valueOrNaN(long value) {
     return value < 0 ? Double.NaN : (double) value;
+  }
+
+  private static double verdict(@Nullable Boolean isViolated) {
+    return isViolated == null ? Double.NaN : isViolated ? 1 : 0;
   }
 
   private static double seconds(OptionalLong ms) {
@@ -256,7 +270,14 @@ public final class LagGauges implements AutoCloseable {
               ? lag.forecast().worst(LagForecast.UNKNOWN)
               : lag.forecast();
       return new TopicLag(
-          OTHER, OTHER, lag.offsetLag(), lag.recordLag(), lag.timeLagMs(), forecast, assignment);
+          OTHER,
+          OTHER,
+          lag.offsetLag(),
+          lag.recordLag(),
+          lag.timeLagMs(),
+          forecast,
+          assignment,
+          verdicts(a, b));
     }
     return new TopicLag(
         OTHER,
@@ -265,7 +286,21 @@ public final class LagGauges implements AutoCloseable {
         sumIfKnown(a.recordLag(), b.recordLag()),
         a.timeLagMs() < 0 || b.timeLagMs() < 0 ? -1 : Math.max(a.timeLagMs(), b.timeLagMs()),
         a.forecast().worst(b.forecast()),
-        assignment);
+        assignment,
+        verdicts(a, b));
+  }
+
+  /** A rule is violated if either pair violates it, and otherwise unknown if either verdict is. */
+  private static Map<LagRule, Boolean> verdicts(TopicLag a, TopicLag b) {
+    Map<LagRule, Boolean> verdicts = new EnumMap<>(LagRule.class);
+    for (LagRule rule : LagRule.values()) {
+      boolean isViolated =
+          a.verdicts().getOrDefault(rule, false) || b.verdicts().getOrDefault(rule, false);
+      if (isViolated || (a.verdicts().containsKey(rule) && b.verdicts().containsKey(rule))) {
+        verdicts.put(rule, isViolated);
+      }
+    }
+    return verdicts;
   }
 
   /** Returns -1 if either value is unknown, and saturates instead of overflowing. */
@@ -274,15 +309,17 @@ public final class LagGauges implements AutoCloseable {
   }
 
   /** Keeps existing rows registered and removes those without a value. */
-  private void publish(MultiGauge gauge, ToDoubleFunction<TopicLag> value) {
-    List<MultiGauge.Row<?>> rows = new ArrayList<>();
-    published.forEach(
-        (series, holder) -> {
-          if (!Double.isNaN(value.applyAsDouble(holder.lag))) {
-            rows.add(MultiGauge.Row.of(series.tags(), holder, row -> value.applyAsDouble(row.lag)));
-          }
-        });
-    gauge.register(rows, false);
+  private void publish(Column column) {
+    ToDoubleFunction<LagHolder> value = holder -> column.value.applyAsDouble(holder.lag);
+    Map<Series, LagHolder> known =
+        Maps.filterValues(published, holder -> !Double.isNaN(value.applyAsDouble(holder)));
+    if (!Iterables.elementsEqual(known.keySet(), column.rows)) {
+      column.rows.clear();
+      column.rows.addAll(known.keySet());
+      List<MultiGauge.Row<?>> rows = new ArrayList<>();
+      known.forEach((series, holder) -> rows.add(MultiGauge.Row.of(series.tags(), holder, value)));
+      column.gauge.register(rows, false);
+    }
   }
 
   /** Removes all meters. */

@@ -1,6 +1,7 @@
 package io.whence.ops;
 
 import java.util.List;
+import picocli.CommandLine.Spec;
 
 /**
  * The consumer lag metrics of a Kafka source. A background poll measures the lag periodically;
@@ -77,6 +78,14 @@ enum LagMetric implements Metric {
       "source",
       "group",
       "topic"),
+  VIOLATED(
+      "whence.group.lag.violated",
+      Kind.GAUGE,
+      "1 if the group violates an [alert rule](lag.md#alerts), otherwise 0. Absent while unknown.",
+      "source",
+      "group",
+      "topic",
+      "rule"),
   FOLDED(
       "whence.group.lag.folded",
       Kind.GAUGE,

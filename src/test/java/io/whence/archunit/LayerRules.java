@@ -92,7 +92,7 @@ class LayerRules {
       grpc: service
       http: grpc time
       ops: service.call source.kafka lag commit.local
-      app.config: source.kafka
+      app.config: source.kafka lag
       app.threads: app.config ops
       app.tls: model
       app.access: app.threads

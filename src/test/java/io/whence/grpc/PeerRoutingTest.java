@@ -5,12 +5,12 @@ import static io.whence.grpc.TestNodes.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
-import io.whence.commit.DescribedGroups;
 import io.whence.commit.Group;
-import io.whence.commit.GroupReadResult;
 import io.whence.grpc.TestNodes.TestNode;
+import io.whence.lag.AllowedDelays;
 import io.whence.lag.LagMonitor;
 import io.whence.lag.LagSurvey;
+import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
 import io.whence.log.LogSnapshot;
 import io.whence.lookup.FreshnessRule;
@@ -31,6 +31,7 @@ import io.whence.resolve.LogResolver;
 import io.whence.resolve.LogView;
 import io.whence.resolve.RandomLog;
 import io.whence.resolve.RandomLogs;
+import io.whence.service.group.KnownGroups;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.BrokerWait;
 import io.whence.testkit.BruteForce;
@@ -246,17 +247,17 @@ class PeerRoutingTest {
     LagSurvey survey =
         new LagSurvey(
             entry.a,
-            () -> new GroupReadResult(List.of(group), List.of()),
-            (names, wait) -> DescribedGroups.none(),
-            new LagMonitor(() -> Instant.ofEpochMilli(T + 500)),
+            new KnownGroups(group),
+            name -> true,
+            new LagMonitor(() -> Instant.ofEpochMilli(T + 500), AllowedDelays.DEFAULT),
             () -> PeerReplicas.withIndependentSearches(entry.peers));
 
-    assertThat(survey.poll(Cancellation.NONE).lags())
+    assertThat(Lags.withoutVerdicts(survey.poll(Cancellation.NONE)))
         .usingRecursiveFieldByFieldElementComparatorIgnoringFields("forecast")
-        .containsExactly(new TopicLag("g", "t", 95, 95, 490));
+        .containsExactly(Lags.of("g", "t", 95, 95, 490));
 
     cluster.firstLog = LogSnapshot.unindexed("a", 0, 100, 100);
-    assertThat(survey.poll(Cancellation.NONE).lags())
+    assertThat(Lags.withoutVerdicts(survey.poll(Cancellation.NONE)))
         .extracting(TopicLag::offsetLag)
         .containsExactly(95L);
     assertThat(cluster.nodes)

@@ -2,24 +2,20 @@ package io.whence.lag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.smallrye.mutiny.Uni;
 import io.whence.commit.Commits;
-import io.whence.commit.DescribedGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
-import io.whence.commit.GroupReadResult;
 import io.whence.commit.GroupState;
 import io.whence.commit.Membership;
-import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.remote.FakeBrokers;
 import io.whence.remote.UnindexedSource;
+import io.whence.service.group.KnownGroups;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.ManualClock;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -32,23 +28,17 @@ class AbortedTailsTest {
   /** Returns the forecast after half an hour of polls. */
   private static LagForecast forecast(byte[]... batches) {
     var member = new Membership.Member("m", "app", "host", List.of(new TopicPartition("t", 0)));
-    DescribedGroups described =
-        name ->
-            Optional.of(
-                new Membership(GroupKind.CLASSIC, Membership.State.STABLE, List.of(member)));
     Group group =
         Group.of(
             "g",
             new GroupState(GroupKind.CLASSIC, 1, -1),
             new TreeMap<>(Map.of("t", new TreeMap<>(Map.of(0, Commits.offset(0))))));
     var clock = new ManualClock(T);
-    var survey =
-        new LagSurvey(
-            new UnindexedSource(new FakeBrokers(List.of(List.of(batches)), 0), 1, null),
-            () -> new GroupReadResult(List.of(group), List.of()),
-            (names, wait) -> Uni.createFrom().item(described),
-            new LagMonitor(clock),
-            () -> PeerViews.NONE);
+    var groups = new KnownGroups(group);
+    groups.setMembership(
+        "g", new Membership(GroupKind.CLASSIC, Membership.State.STABLE, List.of(member)));
+    var source = new UnindexedSource(new FakeBrokers(List.of(List.of(batches)), 0), 1, null);
+    var survey = Lags.survey(source, new LagMonitor(clock, AllowedDelays.DEFAULT), groups);
     LagForecast forecast = LagForecast.UNKNOWN;
     for (int poll = 0; poll < 60; poll++) {
       clock.advance(30_000);

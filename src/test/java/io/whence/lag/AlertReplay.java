@@ -10,18 +10,20 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.whence.testkit.Command;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Scrapes lag gauges once per simulated minute, and evaluates the shipped alerts with promtool. */
 final class AlertReplay {
-  private static final Path RULES = Path.of("k8s/components/monitoring/alerts.yaml");
+  static final Path RULES = Path.of("k8s/components/monitoring/alerts.yaml");
   private static final String FIRING = "max by (alertname, group) (ALERTS{alertstate=\"firing\"})";
   private static final Pattern EPISODE =
       Pattern.compile(
@@ -61,11 +63,11 @@ final class AlertReplay {
    * Returns every episode of every lag alert. promtool prints a query's result only if it is
    * unexpected, so the test that this writes expects none.
    */
-  List<Episode> evaluate(Path directory) throws IOException {
+  List<Episode> evaluate(Path rulesFile, Path directory) throws IOException {
     ObjectMapper json = new ObjectMapper(); // JSON is valid YAML.
     json.writeValue(
         directory.resolve("rules.yaml").toFile(),
-        Map.of("groups", List.of(Map.of("name", "lag", "rules", rules()))));
+        Map.of("groups", List.of(Map.of("name", "lag", "rules", rules(rulesFile)))));
     Path test = directory.resolve("test.yaml");
     var query =
         Map.of(
@@ -74,7 +76,13 @@ final class AlertReplay {
             "eval_time",
             minutes - 1 + "m");
     var replay =
-        Map.of("interval", "1m", "input_series", inputSeries(), "promql_expr_test", List.of(query));
+        Map.of(
+            "interval",
+            "1m",
+            "input_series",
+            inputSeries(Files.readString(rulesFile)),
+            "promql_expr_test",
+            List.of(query));
     json.writeValue(
         test.toFile(), Map.of("rule_files", List.of("rules.yaml"), "tests", List.of(replay)));
     String output =
@@ -95,9 +103,9 @@ final class AlertReplay {
     return episodes;
   }
 
-  private static List<Object> rules() throws IOException {
+  private static List<Object> rules(Path file) throws IOException {
     List<Object> rules = new ArrayList<>();
-    for (JsonNode rule : new YAMLMapper().readTree(RULES.toFile()).findParents("alert")) {
+    for (JsonNode rule : new YAMLMapper().readTree(file.toFile()).findParents("expr")) {
       if (rule.get("expr").asText().contains("whence_group_lag_")) {
         rules.add(rule);
       }
@@ -114,13 +122,20 @@ final class AlertReplay {
     return rules;
   }
 
-  private List<Map<String, String>> inputSeries() {
+  private List<Map<String, String>> inputSeries(String rules) {
     List<Map<String, String>> input = new ArrayList<>();
     series.forEach(
         (id, one) -> {
+          if (!rules.contains(id.getName().replace('.', '_'))) {
+            return;
+          }
           fillGap(one);
           String name =
-              "%s{group=\"%s\"}".formatted(id.getName().replace('.', '_'), id.getTag("group"));
+              "%s{group=\"%s\",rule=\"%s\"}"
+                  .formatted(
+                      id.getName().replace('.', '_'),
+                      id.getTag("group"),
+                      Objects.toString(id.getTag("rule"), ""));
           input.add(Map.of("series", name, "values", one.values.toString().strip()));
         });
     return input;

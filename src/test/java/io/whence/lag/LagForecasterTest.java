@@ -3,13 +3,12 @@ package io.whence.lag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.whence.lag.TopicLagSum.Assigned;
+import io.whence.commit.Membership;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
-import io.whence.model.TopicPartition;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
 import io.whence.testkit.Seeds;
@@ -28,8 +27,9 @@ class LagForecasterTest {
   private static final long TICK_MS = 100;
   private static final long HOUR_MS = 3_600_000;
 
-  private LagForecaster forecaster = new LagForecaster(2);
-  private Assigned assigned = Assigned.YES;
+  private LagForecaster forecaster = new LagForecaster(100);
+  private Assignments assigned = Lags.holding("t", 2);
+  private long allowedMs = AllowedDelays.DEFAULT_MS;
   private long nowMs = 10_000 * HOUR_MS;
   private long commitEveryMs = 5_000;
   private double producedPerSecond;
@@ -65,12 +65,13 @@ class LagForecasterTest {
   }
 
   private LagForecast add(String group, PartitionLag lag) {
-    return sum(group).add(new TopicPartition("t", 0), lag, assigned);
+    return sum(group).add(Lags.lookup(0), lag);
   }
 
   private TopicLagSum sum(String group) {
     var key = new LagForecaster.Key(group, "t", IsolationLevel.READ_UNCOMMITTED);
-    return new TopicLagSum(forecaster.sample(key, nowMs), Retention.UNKNOWN, new AbortedTails());
+    var context = new TopicLagSum.Context(forecaster, forecaster, new AbortedTails(1), nowMs);
+    return new TopicLagSum(context, key, allowedMs, Retention.UNKNOWN, assigned);
   }
 
   /** Returns the trends of the next polls, which are 30 seconds apart. */
@@ -106,7 +107,7 @@ class LagForecasterTest {
   void constantRates_catchUpEstimateIsWithin20Percent() {
     Random random = Seeds.random();
     for (int i = 0; i < 100; i++) {
-      forecaster = new LagForecaster(1);
+      forecaster = new LagForecaster(100);
       commitEveryMs = TICK_MS * (1 + random.nextInt(50));
       double produced = random.nextInt(3) * random.nextDouble(10, 1_000);
       double consumed = Math.max(produced, 10) * random.nextDouble(1.5, 4);
@@ -155,6 +156,7 @@ class LagForecasterTest {
   @ValueSource(longs = {30_000, 60_000, 300_000, 900_000})
   void healthyConsumer_isUnknownUntilItsFirstCommitAndThenSteady(long intervalMs) {
     commitEveryMs = intervalMs;
+    allowedMs = Math.max(allowedMs, 2 * intervalMs);
     script(0, 100, 1_000);
     advance(1_000);
 
@@ -192,7 +194,7 @@ class LagForecasterTest {
         var lag =
             new PartitionLag(
                 LagStatus.BEHIND, offset, bounds, new UnreadRecords(backlog, next, nowMs), nowMs);
-        var unused = sum.add(new TopicPartition("t", partition), lag, Assigned.YES);
+        var unused = sum.add(Lags.lookup(partition), lag);
       }
       forecast = sum.finish(true).forecast();
     }
@@ -223,15 +225,16 @@ class LagForecasterTest {
   }
 
   @Test
-  void partitionSticksBesideOneThatIsHoursBehind_stallsTheTopicWithinTwentyMinutes() {
+  void partitionSticksBesideOneThatIsHoursBehind_stallsTheTopicAfterTheAllowedDelay() {
     LagForecast forecast =
-        pollTopic(42, second -> 1_080_000, second -> 100 + 100L * Math.max(0, second - 60));
+        pollTopic(24, second -> 1_080_000, second -> 100 + 100L * Math.max(0, second - 60));
 
     assertThat(forecast.trend()).isEqualTo(LagTrend.STALLED);
   }
 
   @Test
-  void hourlyCommits_areLearnedAfterTheFirst() {
+  void hourlyCommitsWithinTheAllowedDelay_areSteady() {
+    allowedMs = 90 * 60_000;
     commitEveryMs = HOUR_MS;
     script(0, 100, 1_000);
     var unused = trends(120);
@@ -258,13 +261,14 @@ class LagForecasterTest {
   }
 
   @Test
-  void partitionWithoutConsumer_isStalledOnlyOnceAnHourlyJobIsOverdue() {
+  void partitionWithoutConsumer_isStalledOnceItsLongerAllowedDelayHasPassed() {
+    allowedMs = 90 * 60_000;
     script(0, 100, 200);
     var unused = trends(10);
     consumedPerSecond = 0;
-    assigned = Assigned.NO;
+    assigned = Assignments.of(Membership.ABSENT);
 
-    assertThat(trends(170)).doesNotContain(LagTrend.STALLED).endsWith(LagTrend.UNKNOWN);
+    assertThat(trends(170)).doesNotContain(LagTrend.STALLED);
     assertThat(trends(20)).endsWith(LagTrend.STALLED);
   }
 
@@ -361,6 +365,7 @@ class LagForecasterTest {
 
   @Test
   void forecasterAtCapacity_keepsTrackedGroupsAndIgnoresNewOnes() {
+    forecaster = new LagForecaster(2);
     script(100, 0, 0);
     for (int i = 0; i < 3; i++) {
       advance(1_200_000);

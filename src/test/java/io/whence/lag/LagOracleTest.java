@@ -31,8 +31,6 @@ class LagOracleTest {
   private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
   private static final TopicId OTHER_TOPIC = new TopicId(new UUID(3, 4));
 
-  private final LagReader reader = new LagReader();
-
   @Test
   void randomLogsAndOffsets_lagEqualsBruteForce() {
     RandomLogs.check("LagOracleTest", 2_000, 2 * OFFSETS, this::check);
@@ -44,7 +42,7 @@ class LagOracleTest {
     for (IsolationLevel isolation : IsolationLevel.values()) {
       for (long offset : offsets(log, random)) {
         LagQuery query = new LagQuery(offset, isolation, nowMs(log, random));
-        LagValues found = LagValues.of(query.run(reader, snapshot, Optional.of(TOPIC), TOPIC));
+        LagValues found = LagValues.of(query.run(snapshot, Optional.of(TOPIC), TOPIC));
         assertThat(found).as("%s", query).isEqualTo(query.bruteForce(log));
         assertThat(found.negatives()).as("negative numbers of %s", found).isEmpty();
         assertStale(query, snapshot);
@@ -56,7 +54,7 @@ class LagOracleTest {
 
   /** A topic ID that differs from the commit's makes every offset stale. */
   private void assertStale(LagQuery query, LogSnapshot snapshot) {
-    PartitionLag stale = query.run(reader, snapshot, Optional.of(OTHER_TOPIC), TOPIC);
+    PartitionLag stale = query.run(snapshot, Optional.of(OTHER_TOPIC), TOPIC);
     assertThat(LagValues.of(stale))
         .isEqualTo(
             LagValues.none(
@@ -88,13 +86,13 @@ class LagOracleTest {
   }
 
   private record LagQuery(long offset, IsolationLevel isolation, long nowMs) {
-    PartitionLag run(
-        LagReader reader, LogSnapshot log, Optional<TopicId> topicId, TopicId committedFor) {
-      return reader.lag(
+    PartitionLag run(LogSnapshot log, Optional<TopicId> topicId, TopicId committedFor) {
+      return LagReader.lag(
           Optional.of(Commits.offset(offset, committedFor)),
           topicId,
           new CombinedView(log, null, isolation, Cancellation.NONE),
-          nowMs);
+          nowMs,
+          null);
     }
 
     /** Computes the lag directly from its definition. */

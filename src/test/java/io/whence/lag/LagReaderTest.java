@@ -32,8 +32,6 @@ class LagReaderTest {
   private static final TopicId OLD = new TopicId(new UUID(0, 1));
   private static final TopicId NEW = new TopicId(new UUID(0, 2));
 
-  private final LagReader reader = new LagReader();
-
   @TempDir Path directory;
   private TestLogs.Loaded log;
 
@@ -209,11 +207,12 @@ class LagReaderTest {
     load(written().write("0:10"));
 
     PartitionLag lag =
-        reader.lag(
+        LagReader.lag(
             Optional.empty(),
             Optional.of(NEW),
             new CombinedView(log.log(), null, READ_UNCOMMITTED, Cancellation.NONE),
-            NOW_MS);
+            NOW_MS,
+            null);
 
     assertThat(lag.status()).isEqualTo(LagStatus.NO_OFFSET);
     assertThat(lag.committedOffset()).isEmpty();
@@ -231,20 +230,22 @@ class LagReaderTest {
   }
 
   private PartitionLag lag(long committed, long nowMs) {
-    return reader.lag(
+    return LagReader.lag(
         Optional.of(Commits.offset(committed)),
         Optional.of(NEW),
         new CombinedView(log.log(), null, READ_UNCOMMITTED, Cancellation.NONE),
-        nowMs);
+        nowMs,
+        null);
   }
 
   private PartitionLag lag(
       CommittedOffset committed, Optional<TopicId> topicId, IsolationLevel isolation) {
-    return reader.lag(
+    return LagReader.lag(
         Optional.of(committed),
         topicId,
         new CombinedView(log.log(), null, isolation, Cancellation.NONE),
-        NOW_MS);
+        NOW_MS,
+        null);
   }
 
   private static byte[] batch(long baseOffset, int count, LongUnaryOperator timestampsMs) {

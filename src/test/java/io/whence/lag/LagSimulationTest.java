@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whence.lag.AlertReplay.Episode;
-import io.whence.lag.SimulatedGroup.Kind;
-import io.whence.lag.SimulatedGroup.Scenario;
-import io.whence.lag.SimulatedTopic.Lateness;
+import io.whence.lag.Scenario.Kind;
 import io.whence.lag.SimulatedTopic.Traffic;
 import io.whence.ops.KafkaMetrics;
 import io.whence.ops.LagGauges;
@@ -16,9 +14,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
+import java.util.EnumMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.function.Predicate;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Feeds simulated groups through the forecaster and the gauges to the shipped alert rules. */
 class LagSimulationTest {
-  private static final List<Integer> PARTITIONS = List.of(1, 3, 12, 48, 200);
-  private static final List<Integer> COMMIT_SECONDS = List.of(1, 5, 45, 120, 600);
+  private static final Path RELEASED_RULES =
+      Path.of("src/test/resources/compat/f2d14eaf/alerts.yaml");
 
   private static final String NEAR_RETENTION = "WhenceGroupNearRetention";
 
@@ -66,20 +69,21 @@ class LagSimulationTest {
   private final Misses lateAlerts = new Misses("faults with a late, interrupted or missing alert");
   private final Misses forecasts = new Misses("groups with an inaccurate forecast");
   private final DoubleSummaryStatistics misjudgedShares = new DoubleSummaryStatistics();
-  private final DoubleSummaryStatistics deadlineShares = new DoubleSummaryStatistics();
+  private final Map<Kind, IntSummaryStatistics> alertSeconds = new EnumMap<>(Kind.class);
+  private final List<String> starvedGroups = new ArrayList<>();
   private final DoubleSummaryStatistics estimateErrors = new DoubleSummaryStatistics();
 
   @Test
   @Tag(Tags.EXTERNAL_TOOLS)
   void twelveHours_alertsFireForFaultsOnly() throws IOException {
-    simulate(REGRESSION_SEED, 12, 2);
+    checkReleasedRules(simulate(REGRESSION_SEED, 12));
     assertMissRatesAtMost(0, 0, 0);
   }
 
   @Test
   @Tag(Tags.CAMPAIGN)
   void oneWeek_alertsFireForFaultsOnly() throws IOException {
-    simulate(REGRESSION_SEED, 7 * 24, 1);
+    var unused = simulate(REGRESSION_SEED, 7 * 24);
     assertMissRatesAtMost(0, 0, 0);
   }
 
@@ -87,17 +91,18 @@ class LagSimulationTest {
   @Tag(Tags.CAMPAIGN)
   void twentySeeds_falseAndLateAlertsAreRare() throws IOException {
     long first = Seeds.seed();
-    for (int i = 0; i < 20; i++) {
-      simulate(first + i, 12, 2);
+    for (int i = 0; i < Integer.getInteger("whence.simulation.seeds", 20); i++) {
+      var unused = simulate(first + i, 12);
     }
     assertMissRatesAtMost(0.01, 0.01, 0.02);
   }
 
-  private void simulate(long seed, int hours, int defaultVariants) throws IOException {
+  private record Run(List<SimulatedGroup> groups, AlertReplay alerts) {}
+
+  private Run simulate(long seed, int hours) throws IOException {
     Random random = new Random(seed);
-    int variants = Integer.getInteger("whence.simulation.variants", defaultVariants);
     List<SimulatedGroup> groups = new ArrayList<>();
-    scenarios(variants, random)
+    Scenario.all(random)
         .forEach(
             each ->
                 groups.add(new SimulatedGroup(each, hours * 3_600, new Random(random.nextLong()))));
@@ -114,23 +119,24 @@ class LagSimulationTest {
           }
           group.published().ifPresent(lags::add);
         }
-        gauges.update(new LagPollResult(lags, 0, 0, ""), 0);
+        gauges.update(new LagPollResult(lags, 0, 0, 0, ""), 0);
         alerts.scrape(registry);
       }
     }
-    List<Episode> episodes = alerts.evaluate(directory);
+    List<Episode> episodes = alerts.evaluate(AlertReplay.RULES, directory);
     for (SimulatedGroup group : groups) {
-      checkGroup(
-          seed,
-          group,
-          episodes.stream().filter(each -> each.group().equals(group.scenario.name())).toList());
+      checkGroup(seed, group, episodesOf(group, episodes));
     }
-    assertThat(episodes).extracting(Episode::alert).contains(NEAR_RETENTION);
+    assertThat(episodes).extracting(Episode::alert).contains(NEAR_RETENTION, "WhenceGroupBehind");
+    return new Run(groups, alerts);
   }
 
   private void assertMissRatesAtMost(double falseAlert, double lateAlert, double forecast) {
     System.out.println("misjudged share of a healthy group's polls: " + misjudgedShares);
-    System.out.println("time to alert as a share of the deadline: " + deadlineShares);
+    alertSeconds.forEach(
+        (kind, seconds) -> System.out.println("seconds to alert, " + kind + ": " + seconds));
+    System.out.println(
+        "groups that alerted for a starved partition while catching up: " + starvedGroups);
     System.out.println("relative error of catch-up times: " + estimateErrors);
     SoftAssertions softly = new SoftAssertions();
     softly.assertThat(estimateErrors.getCount()).as("catch-up times given").isGreaterThan(100);
@@ -140,80 +146,91 @@ class LagSimulationTest {
     softly.assertAll();
   }
 
-  /**
-   * Returns up to five variants of each kind and traffic. Together they cycle through the sizes.
-   */
-  private static List<Scenario> scenarios(int variants, Random random) {
-    List<Scenario> scenarios = new ArrayList<>();
-    for (Kind kind : Kind.values()) {
-      for (Traffic traffic : Traffic.values()) {
-        if (!isMeaningful(kind, traffic)) {
-          continue;
-        }
-        for (int i = 0; i < variants; i++) {
-          int n = scenarios.size();
-          int partitions = PARTITIONS.get((n + n / COMMIT_SECONDS.size()) % PARTITIONS.size());
-          int commitSeconds = COMMIT_SECONDS.get(n % COMMIT_SECONDS.size());
-          scenarios.add(
-              new Scenario(
-                  kind,
-                  traffic,
-                  partitions,
-                  commitSeconds,
-                  Lateness.values()[n % Lateness.values().length],
-                  random.nextBoolean()));
-        }
-      }
-    }
-    return scenarios;
+  private static List<Episode> episodesOf(SimulatedGroup group, List<Episode> episodes) {
+    return episodes.stream()
+        .filter(each -> each.group().equals(group.scenario.name()))
+        .sorted(Comparator.comparingInt(Episode::start))
+        .toList();
   }
 
-  /** A rate needs enough records. Groups with a fault are healthy most of the time. */
-  private static boolean isMeaningful(Kind kind, Traffic traffic) {
-    return switch (kind) {
-      case HEALTHY -> traffic == Traffic.SPARSE;
-      case STUCK -> true;
-      case HOT -> traffic == Traffic.SMOOTH;
-      case BATCH, SLOW, VERY_SLOW -> traffic != Traffic.SPARSE;
-    };
+  private void checkReleasedRules(Run run) throws IOException {
+    List<Episode> episodes = run.alerts.evaluate(RELEASED_RULES, directory);
+    for (SimulatedGroup group : run.groups) {
+      Kind kind = group.scenario.kind();
+      var alerts =
+          assertThat(episodesOf(group, episodes)).as("1.0.0 alerts of %s", group.scenario.name());
+      if (kind == Kind.HEALTHY || kind == Kind.BATCH) {
+        alerts.isEmpty();
+      } else if (kind.isSlow()) {
+        alerts.extracting(Episode::alert).contains(Scenario.GROWS);
+      } else if ((kind == Kind.STUCK || kind == Kind.HUNG) && mustAlert(group)) {
+        alerts.extracting(Episode::alert).contains(Scenario.STALLED);
+      }
+    }
+  }
+
+  /** On sparse traffic, no record may reach a stuck partition early enough. */
+  private static boolean mustAlert(SimulatedGroup group) {
+    return group.scenario.hasFault() && group.faultStart <= group.eventEnd - 2_400;
   }
 
   private void checkGroup(long seed, SimulatedGroup group, List<Episode> episodes) {
-    String expected =
-        group.scenario.kind() == Kind.STUCK ? "WhenceGroupStalled" : "WhenceGroupLagGrows";
-    falseAlerts.check(seed, () -> checkNoFalseAlert(group, episodes, expected));
-    // On sparse traffic, no record may reach the stuck partition early enough.
-    if (group.scenario.hasFault() && group.faultStart <= group.faultEnd - 2_400) {
-      lateAlerts.check(seed, () -> checkAlertInTime(group, episodes, expected));
+    falseAlerts.check(seed, () -> checkNoFalseAlert(group, episodes));
+    if (mustAlert(group)) {
+      lateAlerts.check(seed, () -> checkAlertInTime(group, episodes));
     }
     forecasts.check(seed, () -> checkForecasts(group));
   }
 
-  private static void checkNoFalseAlert(
-      SimulatedGroup group, List<Episode> episodes, String expected) {
+  /** A consumer with a backlog can truly starve a partition for the allowed delay. */
+  private void checkNoFalseAlert(SimulatedGroup group, List<Episode> episodes) {
+    Scenario scenario = group.scenario;
+    Predicate<Episode> isTrue =
+        each ->
+            switch (each.alert()) {
+              case Scenario.STALLED, Scenario.STOPPED ->
+                  (scenario.hasFault() || scenario.kind().hasBacklog())
+                      && group.overdueMinutes.get(each.start() / 60);
+              case Scenario.GROWS -> scenario.kind().isSlow();
+              default -> scenario.hasFault();
+            };
     assertThat(episodes)
-        .as("false alerts of %s", group.scenario.name())
-        .noneMatch(each -> group.isHealthyAt(each.start()) || group.isHealthyAt(each.end()))
-        .allMatch(
-            each -> List.of(expected, "WhenceGroupBehind", NEAR_RETENTION).contains(each.alert()));
+        .as("false alerts of %s, with an event until %d", scenario.name(), group.eventEnd)
+        .noneMatch(each -> group.keepsUpAt(each.start()) || group.keepsUpAt(each.end()))
+        .allMatch(isTrue);
+    if (!scenario.hasFault() && !episodes.isEmpty()) {
+      starvedGroups.add(scenario.name());
+    }
   }
 
-  private void checkAlertInTime(SimulatedGroup group, List<Episode> episodes, String expected) {
-    String name = group.scenario.name();
-    int deadline = Math.max(1_800, 4 * group.scenario.commitSeconds());
-    List<Episode> raised = episodes.stream().filter(each -> each.alert().equals(expected)).toList();
-    assertThat(raised)
-        .as("%s, faulty from %d to %d", name, group.faultStart, group.faultEnd)
-        .hasSize(1)
-        .allMatch(each -> each.start() <= group.faultStart + deadline, "fires in time")
-        .allMatch(each -> each.end() >= group.faultEnd - 60, "lasts as long as the fault");
-    raised.forEach(
-        each -> deadlineShares.accept((each.start() - group.faultStart) / (double) deadline));
+  private void checkAlertInTime(SimulatedGroup group, List<Episode> episodes) {
+    Kind kind = group.scenario.kind();
+    List<Episode> raised =
+        episodes.stream()
+            .filter(
+                each ->
+                    kind.alerts.contains(each.alert())
+                        && (kind.isSlow() || each.start() < group.eventEnd))
+            .toList();
+    String description =
+        "%s, faulty from %d to %d: %s"
+            .formatted(group.scenario.name(), group.faultStart, group.eventEnd, raised);
+    assertThat(raised.size()).as(description).isBetween(1, kind.alerts.size());
+    Episode first = raised.get(0);
+    Episode last = raised.get(raised.size() - 1);
+    alertSeconds
+        .computeIfAbsent(kind, key -> new IntSummaryStatistics())
+        .accept(first.start() - group.faultStart);
+    assertThat(first.start() - group.faultStart)
+        .as(description)
+        .isLessThanOrEqualTo(60 * kind.deadlineMinutes);
+    assertThat(last.start()).as(description).isLessThanOrEqualTo(first.end() + 60);
+    assertThat(last.end()).as(description).isGreaterThanOrEqualTo(group.eventEnd - 60);
   }
 
   private void checkForecasts(SimulatedGroup group) {
     String name = group.scenario.name();
-    double misjudged = group.misjudgedPolls / (double) group.healthyPolls;
+    double misjudged = group.misjudgedPolls / (double) Math.max(1, group.healthyPolls);
     misjudgedShares.accept(misjudged);
     assertThat(misjudged).as("misjudged polls of %s", name).isLessThanOrEqualTo(0.01);
     Traffic traffic = group.scenario.traffic();

@@ -29,7 +29,7 @@ class LagSumTest {
     assertThat(sum.recordLag()).isEqualTo(10);
     assertThat(sum.maxTimeLagMs()).hasValue(600);
     assertThat(sum.maxSpanMs()).hasValue(590);
-    assertThat(sum.partitionsWithoutOffset()).isEqualTo(2);
+    assertThat(sum.count(LagStatus.NO_OFFSET)).isEqualTo(2);
   }
 
   @Test
@@ -52,11 +52,11 @@ class LagSumTest {
     sum.add(caughtUp(LagStatus.AHEAD_OF_END, 12, new LogBounds(0, 9)));
 
     assertThat(sum.partitionCount()).isEqualTo(7);
-    assertThat(sum.partitionsStale()).isEqualTo(3);
-    assertThat(sum.partitionsWithoutOffset()).isEqualTo(1);
-    assertThat(sum.partitionsFailed()).isEqualTo(1);
-    assertThat(sum.partitionsBelowStart()).isEqualTo(1);
-    assertThat(sum.partitionsAheadOfEnd()).isEqualTo(1);
+    assertThat(sum.count(LagStatus.STALE_TOPIC)).isEqualTo(3);
+    assertThat(sum.count(LagStatus.NO_OFFSET)).isEqualTo(1);
+    assertThat(sum.count(LagStatus.FAILED)).isEqualTo(1);
+    assertThat(sum.count(LagStatus.BELOW_START)).isEqualTo(1);
+    assertThat(sum.count(LagStatus.AHEAD_OF_END)).isEqualTo(1);
     assertThat(sum.offsetLag()).isEqualTo(4);
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whence.commit.Commits;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
-import io.whence.commit.GroupReadResult;
 import io.whence.log.TestLogs;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -15,6 +14,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.reset.FixedLogs;
 import io.whence.resolve.WrittenLog;
+import io.whence.service.group.KnownGroups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,10 +66,10 @@ class LagSurveyTest {
   }
 
   private LagSurvey survey(List<WhenceException> failures, Group... groups) {
-    return new LagSurvey(
-        logs,
-        () -> new GroupReadResult(List.of(groups), failures),
-        new LagMonitor(() -> Instant.ofEpochMilli(NOW_MS)));
+    var offsets = new KnownGroups(groups);
+    offsets.failToList(failures);
+    return Lags.survey(
+        logs, new LagMonitor(() -> Instant.ofEpochMilli(NOW_MS), AllowedDelays.DEFAULT), offsets);
   }
 
   private static Group group(String name, Map<String, Map<Integer, CommittedOffset>> offsets) {
@@ -90,16 +90,13 @@ class LagSurveyTest {
                     "events",
                     Map.of(0, Commits.offset(0)))));
 
+    assertThat(Lags.withoutVerdicts(found))
+        .containsExactly(
+            Lags.of("a", "events", 2, 2, -1),
+            Lags.of("a", "orders", 3, 3, NOW_MS - 80),
+            Lags.of("b", "orders", 0, 0, 0, CAUGHT_UP, new TopicLag.Assignment(0, 0, 0)));
     assertThat(found)
-        .isEqualTo(
-            new LagPollResult(
-                List.of(
-                    new TopicLag("a", "events", 2, 2, -1),
-                    new TopicLag("a", "orders", 3, 3, NOW_MS - 80),
-                    new TopicLag("b", "orders", 0, 0, 0, CAUGHT_UP, TopicLag.Assignment.NONE)),
-                1,
-                0,
-                PollTotals.NO_TIMESTAMP_MESSAGE));
+        .isEqualTo(new LagPollResult(found.lags(), 1, 0, 0, PollTotals.NO_TIMESTAMP_MESSAGE));
   }
 
   @Test
@@ -114,7 +111,7 @@ class LagSurveyTest {
                     "orders", Map.of(0, Commits.offset(5, EARLIER), 7, Commits.offset(1)))),
             Group.empty("nothing"));
 
-    assertThat(found).isEqualTo(new LagPollResult(List.of(), 0, 0, ""));
+    assertThat(found).isEqualTo(new LagPollResult(List.of(), 0, 0, 0, ""));
   }
 
   @Test
@@ -134,10 +131,9 @@ class LagSurveyTest {
                     "events", Map.of(0, Commits.offset(0)))),
             group("b", Map.of("orders", Map.of(1, Commits.offset(2)))));
 
-    assertThat(found.lags())
+    assertThat(Lags.withoutVerdicts(found))
         .containsExactly(
-            new TopicLag("a", "orders", 4, 4, NOW_MS - 50),
-            new TopicLag("b", "orders", 2, 2, NOW_MS - 70));
+            Lags.of("a", "orders", 4, 4, NOW_MS - 50), Lags.of("b", "orders", 2, 2, NOW_MS - 70));
     assertThat(found.unknownPartitions()).isEqualTo(2);
     assertThat(found.problem()).isEqualTo("the leader is unreachable");
   }
@@ -149,7 +145,8 @@ class LagSurveyTest {
             List.of(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "group 'c': unreachable")),
             group("a", Map.of("orders", Map.of(0, Commits.offset(2)))));
 
-    assertThat(found.lags()).containsExactly(new TopicLag("a", "orders", 1, 1, NOW_MS - 300));
+    assertThat(Lags.withoutVerdicts(found))
+        .containsExactly(Lags.of("a", "orders", 1, 1, NOW_MS - 300));
     assertThat(found.failedGroups()).isEqualTo(1);
     assertThat(found.problem()).isEqualTo("group 'c': unreachable");
   }

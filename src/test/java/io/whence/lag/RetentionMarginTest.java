@@ -3,7 +3,6 @@ package io.whence.lag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
-import io.whence.commit.GroupReadResult;
 import io.whence.log.TestLogs;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
@@ -49,9 +47,7 @@ class RetentionMarginTest {
       logBytes = log.log().sizeBytes();
       source.put(new TopicPartition("t", 0), log.log(), null);
       var group = Commits.group("g", Map.of("t", Map.of(0, Commits.offset(committed))));
-      var monitor = new LagMonitor(() -> Instant.ofEpochMilli(NOW_MS));
-      var survey =
-          new LagSurvey(source, () -> new GroupReadResult(List.of(group), List.of()), monitor);
+      var survey = Lags.survey(source, () -> Instant.ofEpochMilli(NOW_MS), group);
       return survey.poll(Cancellation.NONE).lags().get(0).forecast().retentionMarginMs();
     }
   }
@@ -91,9 +87,31 @@ class RetentionMarginTest {
   }
 
   @Test
-  void smallLogTrimmedUpToTheCommit_hasNoSizeMargin() throws IOException {
+  void smallLogTrimmedUpToTheCommit_isFarFromItsSizeLimit() throws IOException {
     logStart = 2;
+    assertThat(margin(oneDayOr(50_000_000_000L, false), 2, 4, 3, 2, 1)).hasValue(22 * HOUR_MS);
+  }
 
-    assertThat(margin(Map.of("retention.bytes", "50000000000"), 2, 4, 3, 2, 1)).isEmpty();
+  @Test
+  void logAtAQuarterOfItsSizeLimit_marginIsTheTimeToFillIt() throws IOException {
+    var unused = margin(Map.of(), 0, 4, 3, 2, 1);
+    assertThat(margin(oneDayOr(4 * logBytes, false), 0, 4, 3, 2, 1)).hasValue(12 * HOUR_MS);
+  }
+
+  @Test
+  void sizeLimitCannotBeEvaluated_ageLimitGivesNoMarginButStillShowsARisk() throws IOException {
+    assertThat(margin(oneDayOr(1_000_000, true), 0, 4, 3, 2, 1)).as("tiered").isEmpty();
+    assertThat(margin(oneDayOr(1_000_000, false), 1, 4, 0)).as("no rate").isEmpty();
+    assertThat(margin(oneDayOr(1_000_000, true), 1, 21, 20, 1)).hasValue(0);
+  }
+
+  private static Map<String, String> oneDayOr(long bytes, boolean tiered) {
+    return Map.of(
+        "retention.ms",
+        "" + 24 * HOUR_MS,
+        "retention.bytes",
+        "" + bytes,
+        "remote.storage.enable",
+        "" + tiered);
   }
 }

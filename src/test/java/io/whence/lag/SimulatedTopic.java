@@ -6,7 +6,11 @@ import io.whence.model.TimestampType;
 import io.whence.model.UnreadRecords;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /** A topic with simulated traffic and one group's positions in it. It advances in seconds. */
 final class SimulatedTopic {
@@ -41,6 +45,9 @@ final class SimulatedTopic {
     int partition;
     long endOffset;
     long timestampMs;
+    long arrivalMs;
+    long sequence;
+    boolean aborted;
     Batch next;
   }
 
@@ -56,29 +63,48 @@ final class SimulatedTopic {
   private final Batch[] processed;
   private final Batch[] committed;
 
-  /** The batches to process, in order of arrival. */
-  private final ArrayDeque<Batch> queue = new ArrayDeque<>();
+  private final long[] committedAtMs;
+
+  /** The partitions that have batches to process, in the order in which they are read. */
+  private final Queue<Integer> queue;
+
+  /** A turn takes this many batches, so that a round of all partitions holds three minutes. */
+  private final int turnBatches;
+
+  private final long retryDelayMs;
+  private int turnUsed;
+  private boolean isStuckPartitionSkipped;
+  private long nowMs;
 
   private long batchCount;
   private int unsentBatches;
   private long sendAtMs;
   private double untilNextBatch;
 
-  SimulatedTopic(
-      Traffic traffic, int partitions, Lateness lateness, boolean transactional, Random random) {
-    this.traffic = traffic;
-    this.lateness = lateness;
+  SimulatedTopic(Scenario scenario, Random random) {
+    traffic = scenario.traffic();
+    lateness = scenario.lateness();
+    int partitions = scenario.partitions();
     this.random = random;
-    markerOffsets = transactional ? 1 : 0;
+    markerOffsets = scenario.transactional() ? 1 : 0;
     batchRecords = traffic == Traffic.SMOOTH ? 200 : 1;
     written = new Batch[partitions];
     Arrays.setAll(written, partition -> new Batch());
     processed = written.clone();
     committed = written.clone();
+    committedAtMs = new long[partitions];
+    retryDelayMs = scenario.kind() == Scenario.Kind.RETRY ? 1_800_000 : 0;
+    boolean inTurns = scenario.byPartition() && retryDelayMs == 0;
+    turnBatches = inTurns ? (int) Math.ceil(180 * traffic.batchesPerSecond / partitions) : 1;
+    queue =
+        inTurns
+            ? new ArrayDeque<>()
+            : new PriorityQueue<>(Comparator.comparingLong(each -> processed[each].next.sequence));
   }
 
   /** Runs the producer for a second, and returns the number of batches that it created. */
-  int produce(long nowMs) {
+  int produce(long timeMs, boolean aborts) {
+    nowMs = timeMs;
     int count = 0;
     if (traffic == Traffic.SMOOTH || traffic == Traffic.BURSTY) {
       count = (int) traffic.batchesPerSecond;
@@ -92,24 +118,36 @@ final class SimulatedTopic {
     unsentBatches += count;
     if (nowMs >= sendAtMs) {
       for (; unsentBatches > 0; unsentBatches--) {
-        write(nowMs);
+        write(aborts);
       }
       sendAtMs = traffic == Traffic.BURSTY ? nowMs + random.nextInt(20_000, 120_000) : 0;
     }
     return count;
   }
 
-  private void write(long nowMs) {
+  void importSeconds(int seconds) {
+    for (int i = 0; i < seconds * traffic.batchesPerSecond; i++) {
+      write(false);
+    }
+  }
+
+  private void write(boolean aborts) {
     Batch batch = new Batch();
+    batch.aborted = aborts;
+    batch.arrivalMs = nowMs;
+    batch.sequence = batchCount++;
     batch.partition =
         traffic == Traffic.SMOOTH
-            ? (int) (batchCount++ % written.length)
+            ? (int) (batch.sequence % written.length)
             : random.nextInt(written.length);
     batch.endOffset = written[batch.partition].endOffset + batchRecords + markerOffsets;
     batch.timestampMs = nowMs - latenessMs();
     written[batch.partition].next = batch;
     written[batch.partition] = batch;
-    queue.add(batch);
+    if (batch.equals(processed[batch.partition].next)
+        && !(batch.partition == 0 && isStuckPartitionSkipped)) {
+      queue.add(batch.partition);
+    }
   }
 
   private long latenessMs() {
@@ -122,12 +160,24 @@ final class SimulatedTopic {
 
   /** Processes up to {@code batches}, except in the stuck partition, and returns the remainder. */
   double process(double batches, int stuckPartition) {
+    if (isStuckPartitionSkipped != (stuckPartition == 0)) {
+      isStuckPartitionSkipped = stuckPartition == 0;
+      queue.remove(0);
+      if (!isStuckPartitionSkipped && hasUnprocessed(0)) {
+        queue.add(0);
+      }
+    }
     double remaining = batches;
-    while (remaining >= 1 && !queue.isEmpty()) {
-      Batch batch = queue.poll();
-      if (batch.partition != stuckPartition) {
-        processed[batch.partition] = batch;
-        remaining--;
+    for (; remaining >= 1 && !isDrained(); remaining--) {
+      int partition = queue.element();
+      boolean endsTurn = ++turnUsed >= turnBatches || processed[partition].next.next == null;
+      if (endsTurn) {
+        turnUsed = 0;
+        queue.remove();
+      }
+      processNext(partition);
+      if (endsTurn && hasUnprocessed(partition)) {
+        queue.add(partition);
       }
     }
     return Math.min(1, remaining);
@@ -140,29 +190,51 @@ final class SimulatedTopic {
   }
 
   boolean isDrained() {
-    return queue.isEmpty();
+    return queue.isEmpty() || processed[queue.element()].next.arrivalMs > nowMs - retryDelayMs;
   }
 
-  boolean hasUnprocessed(int partition) {
+  /** Returns whether any of the first partitions has records to commit. */
+  boolean hasUncommitted(int partitions) {
+    return Arrays.stream(committed, 0, partitions).anyMatch(batch -> batch.next != null);
+  }
+
+  long longestWaitWithoutCommitMs() {
+    return IntStream.range(0, committed.length)
+        .filter(each -> committed[each].next != null)
+        .mapToLong(each -> nowMs - Math.max(committed[each].next.arrivalMs, committedAtMs[each]))
+        .max()
+        .orElse(0);
+  }
+
+  private boolean hasUnprocessed(int partition) {
     return processed[partition].next != null;
   }
 
   /** Commits the partitions of one of several members. */
   void commit(int member, int members) {
     for (int partition = member; partition < written.length; partition += members) {
-      committed[partition] = processed[partition];
+      if (!processed[partition].aborted && !processed[partition].equals(committed[partition])) {
+        committed[partition] = processed[partition];
+        committedAtMs[partition] = nowMs;
+      }
     }
   }
 
   /** Like many consumers, the group does not commit past a trailing transaction marker. */
-  PartitionLag lag(int partition, long nowMs) {
+  PartitionLag lag(int partition, boolean readCommitted) {
     Batch last = committed[partition];
     long offset = Math.max(0, last.endOffset - markerOffsets);
     var bounds = new LogBounds(0, written[partition].endOffset);
-    if (last.next == null) {
+    Batch previous = last;
+    while (readCommitted && previous.next != null && previous.next.aborted) {
+      previous = previous.next;
+    }
+    if (previous.next == null) {
       return new PartitionLag(LagStatus.CAUGHT_UP, offset, bounds, UnreadRecords.NONE, nowMs);
     }
-    var next = new RecordStamp(last.endOffset, last.next.timestampMs, TimestampType.CREATE_TIME, 0);
+    var next =
+        new RecordStamp(
+            previous.endOffset, previous.next.timestampMs, TimestampType.CREATE_TIME, 0);
     var unread = new UnreadRecords(UnreadRecords.UNCOUNTED, next, -1);
     return new PartitionLag(LagStatus.BEHIND, offset, bounds, unread, nowMs)
         .withSegmentAgeMs(

@@ -132,7 +132,7 @@ class KafkaMetricsTest {
   void topicsListedGauge_changesFromZeroToOneWhenTopicListIsFetched() {
     AtomicBoolean listed = new AtomicBoolean();
     metrics.registerPartitionGauges(
-        "prod", listed::get, () -> SourceHealth.of(State.LOADING, "opening"));
+        "prod", listed::get, () -> 0, () -> SourceHealth.of(State.LOADING, "opening"));
     assertThat(registry.get("whence.kafka.listed").tag("source", "prod").gauge().value()).isZero();
 
     listed.set(true);
@@ -145,7 +145,7 @@ class KafkaMetricsTest {
   void partitionGauges_reportPartitionCountsAndStalenessUntilUnregistered() {
     AtomicReference<SourceHealth> health =
         new AtomicReference<>(SourceHealth.of(State.LOADING, ""));
-    Runnable remove = metrics.registerPartitionGauges("prod", () -> true, health::get);
+    Runnable remove = metrics.registerPartitionGauges("prod", () -> true, () -> 1, health::get);
     assertThat(registry.get("whence.kafka.oldest.staleness.ms").gauge().value()).isNaN();
     assertThat(registry.get("whence.kafka.oldest.removals.look.ms").gauge().value()).isNaN();
 

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whence.lag.LagForecast;
 import io.whence.lag.LagPollResult;
 import io.whence.lag.LagTrend;
+import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +22,11 @@ class LagGaugesTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
   private static TopicLag lag(String group, String topic, long messages, long waitingMs) {
-    return new TopicLag(group, topic, messages, messages, waitingMs);
+    return Lags.of(group, topic, messages, messages, waitingMs);
   }
 
   private static void update(LagGauges gauges, TopicLag... lags) {
-    gauges.update(new LagPollResult(List.of(lags), 0, 0, ""), 1);
+    gauges.update(new LagPollResult(List.of(lags), 0, 0, 0, ""), 1);
   }
 
   /** Returns the values of a metric by group and topic. */
@@ -57,7 +58,7 @@ class LagGaugesTest {
   private static TopicLag lagWithForecast(
       String group, LagTrend trend, OptionalLong catchUpMs, long marginMs) {
     var forecast = new LagForecast(trend, OptionalLong.of(1), catchUpMs, OptionalLong.of(marginMs));
-    return new TopicLag(group, "t", 5, 5, 1, forecast, new TopicLag.Assignment(2, 0, 0));
+    return Lags.of(group, "t", 5, 5, 1, forecast, new TopicLag.Assignment(2, 0, 0));
   }
 
   @Test
@@ -70,7 +71,7 @@ class LagGaugesTest {
         lagWithForecast("b", LagTrend.CATCHING_UP, OptionalLong.of(90_000), 7_000),
         lagWithForecast("c", LagTrend.STALLED, OptionalLong.empty(), 3_000),
         lagWithForecast("d", LagTrend.CATCHING_UP, OptionalLong.of(1), 2_000),
-        new TopicLag("e", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(3, 3, 40)));
+        Lags.of("e", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(3, 3, 40)));
 
     String other = "_other/_other";
     assertThat(values("whence.group.lag.trend")).isEqualTo(Map.of("b/t", 1.0, other, 4.0));
@@ -125,7 +126,7 @@ class LagGaugesTest {
     update(
         new LagGauges("prod", 1, registry),
         lagWithForecast("a", LagTrend.CATCHING_UP, OptionalLong.of(51_000), 1),
-        new TopicLag("b", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(1, 1, 9)));
+        Lags.of("b", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(1, 1, 9)));
 
     assertThat(values("whence.group.lag.catch.up.seconds")).isEmpty();
   }
@@ -202,7 +203,7 @@ class LagGaugesTest {
   @Test
   void failedPoll_removesOutdatedSeries() {
     LagGauges gauges = new LagGauges("prod", 5, registry);
-    gauges.update(new LagPollResult(List.of(lag("a", "t", 1, 1)), 3, 2, "a problem"), 1);
+    gauges.update(new LagPollResult(List.of(lag("a", "t", 1, 1)), 3, 0, 2, "a problem"), 1);
     assertThat(registry.get("whence.group.lag.unknown.partitions").gauge().value()).isEqualTo(3);
     assertThat(registry.get("whence.group.lag.failed.groups").gauge().value()).isEqualTo(2);
 
@@ -224,7 +225,7 @@ class LagGaugesTest {
         for (int i = 0; i < round % 7; i++) {
           lags.add(lag("g" + (i * round) % 11, "t" + i, 1, 1));
         }
-        gauges.update(new LagPollResult(lags, 0, 0, ""), 1);
+        gauges.update(new LagPollResult(lags, 0, 0, 0, ""), 1);
         assertThat(freshRegistry.find("whence.group.lag.messages").gauges())
             .hasSizeLessThanOrEqualTo(max);
         assertThat(

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.whence.lag.LagRule;
 import io.whence.model.Origin;
 import io.whence.v1.Outcome;
 import io.whence.v1.ResolverServiceGrpc;
@@ -60,13 +61,14 @@ class MonitoringTest {
       Set.of(
           LogMetric.WARNINGS, PreloadMetric.FAILURES, PreloadMetric.REBUILDS, GroupMetric.WARNINGS);
 
-  private static final Pattern TOKEN = Pattern.compile("ALERTS|[a-z_][a-z0-9_]*");
+  private static final Pattern TOKEN = Pattern.compile("[a-z_][a-z0-9_:]*");
   private static final Pattern SELECTOR =
-      Pattern.compile("(ALERTS|[a-z_][a-z0-9_]*)(?:\\{((?:[^}\"]|\"[^\"]*\")*)})?");
+      Pattern.compile("(ALERTS|[a-z_][a-z0-9_:]*)(?:\\{((?:[^}\"]|\"[^\"]*\")*)})?");
   private static final Pattern MATCHER = Pattern.compile("(\\w+)(=~|!~|!=|=)\"([^\"]*)\"");
   private static final Pattern CALLS =
       Pattern.compile("whence_calls_seconds_(?:count|bucket)\\{([^}]*)}|whence_calls_seconds_");
-  private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on|without) \\(([^)]*)\\)");
+  private static final Pattern GROUPING =
+      Pattern.compile("\\b(?:by|on|ignoring|without) \\(([^)]*)\\)");
 
   /** The labels of each series, by name. */
   private final Map<String, Set<String>> series = series();
@@ -90,7 +92,6 @@ class MonitoringTest {
       }
     }
     series.put("up", TARGET_LABELS);
-    series.put("ALERTS", Set.of("alertname", "alertstate"));
     series.put("jvm_memory_used_bytes", Set.of("instance", "job", "namespace", "area", "id"));
     series.put("jvm_threads_live_threads", TARGET_LABELS);
     series.put("process_cpu_usage", TARGET_LABELS);
@@ -145,6 +146,11 @@ class MonitoringTest {
     for (JsonNode group : document.get("spec").get("groups")) {
       assertThat(keys(group)).containsExactly("name", "rules");
       for (JsonNode rule : group.get("rules")) {
+        if (rule.has("record")) {
+          check(rule.get("expr").asText());
+          series.put(rule.get("record").asText(), labelsOf(rule.get("expr").asText()));
+          continue;
+        }
         names.add(rule.get("alert").asText());
         checkRule(rule);
       }
@@ -247,7 +253,8 @@ class MonitoringTest {
   @Test
   void groupLagAlerts_aggregateAcrossServerInstances() throws IOException {
     Pattern lag =
-        Pattern.compile("((?:max|min) by \\(([^)]*)\\) \\()?(?:\\w+\\()?whence_group_lag_\\w+");
+        Pattern.compile(
+            "((?:max|min) by \\(([^)]*)\\) \\()?(?:\\w+\\()?(?<!job:)whence_group_lag_\\w+");
     List<MatchResult> selectors =
         expressions().stream().flatMap(query -> lag.matcher(query).results()).toList();
     assertThat(selectors)
@@ -383,14 +390,20 @@ class MonitoringTest {
 
   private static final Map<String, Set<String>> VALUES =
       Map.of(
-          "status", names(Status.Code.values()),
-          "path", lowerCase(names(Origin.values())),
-          "area", Set.of("heap", "nonheap"),
-          "rpc", rpcs(),
+          "status",
+          names(Status.Code.values()),
+          "path",
+          lowerCase(names(Origin.values())),
+          "rule",
+          lowerCase(names(LagRule.values())),
+          "area",
+          Set.of("heap", "nonheap"),
+          "rpc",
+          rpcs(),
           "outcome",
-              Arrays.stream(Outcome.values())
-                  .map(outcome -> outcome.name().replace("OUTCOME_", "").toLowerCase(Locale.ROOT))
-                  .collect(Collectors.toSet()));
+          Arrays.stream(Outcome.values())
+              .map(outcome -> outcome.name().replace("OUTCOME_", "").toLowerCase(Locale.ROOT))
+              .collect(Collectors.toSet()));
 
   private static Set<String> rpcs() {
     Set<String> rpcs = new TreeSet<>(CallMetrics.RPCS);

@@ -17,7 +17,9 @@ import io.whence.cluster.Cluster;
 import io.whence.kafka.KafkaFault;
 import io.whence.lag.LagForecast;
 import io.whence.lag.LagPollResult;
+import io.whence.lag.LagRule;
 import io.whence.lag.LagTrend;
+import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -249,13 +251,15 @@ class OperationsTest {
         "prod-0", PARTITION, new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "a test"));
     Runnable unused =
         kafkaMetrics.registerPartitionGauges(
-            "prod", () -> true, () -> SourceHealth.of(State.READY, ""));
+            "prod", () -> true, () -> 1, () -> SourceHealth.of(State.READY, ""));
     Runnable unusedDownloads = kafkaMetrics.registerDownloadGauges("prod", Map::of);
     // A lag gauge is exported only while its value is known, so every value is set.
     OptionalLong ms = OptionalLong.of(1);
     LagForecast forecast = new LagForecast(LagTrend.CATCHING_UP, ms, ms, ms);
-    TopicLag lag = new TopicLag("g", "orders", 1, 1, 1, forecast, new TopicLag.Assignment(2, 1, 1));
-    LagPollResult poll = new LagPollResult(List.of(lag), 0, 0, "");
+    TopicLag lag = Lags.of("g", "orders", 1, 1, 1, forecast, new TopicLag.Assignment(2, 1, 1));
+    LagPollResult poll =
+        new LagPollResult(
+            List.of(Lags.withVerdicts(lag, Map.of(LagRule.STALLED, false))), 0, 0, 0, "");
     kafkaMetrics.registerLagGauges("prod", 10, LagGauges.Selection.RECORD_TIME).update(poll, 1);
     kafkaMetrics.registerLagGauges("events", 10, LagGauges.Selection.EVENT_TIME).update(poll, 1);
   }

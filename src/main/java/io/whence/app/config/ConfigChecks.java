@@ -170,6 +170,11 @@ final class ConfigChecks {
     }
     checkNotNegative(key + ".lag-interval", kafka.lagInterval());
     checkPattern(key + ".lag-groups", kafka.lagGroups().orElse(""));
+    try {
+      var unused = AllowedDelaySetting.of(kafka);
+    } catch (IllegalArgumentException e) {
+      problems.add(key + ".lag-allowed-delay: " + e.getMessage());
+    }
     checkPositive(key + ".lag-max-series", kafka.lagMaxSeries());
     checkPositive(key + ".compaction-check", kafka.compactionCheck());
   }

@@ -146,6 +146,12 @@ public interface KafkaConfig {
   Optional<String> lagGroups();
 
   /**
+   * How long a group's records may wait before an alert, as {@code REGEX=DELAY} entries. The first
+   * match applies, and {@code none} is unlimited. Default: 10m.
+   */
+  Optional<List<String>> lagAllowedDelay();
+
+  /**
    * Maximum group-topic pairs with their own lag series; positive. The remaining pairs are
    * aggregated under the label {@code _other}.
    */

@@ -148,6 +148,9 @@ final class LagCells {
   }
 
   static Cell status(PartitionLag lag) {
+    if (lag.getUnsubscribed()) {
+      return new Cell("unsubscribed", TextStyle.DIM);
+    }
     if (lag.getHealth() != LagHealth.LAG_HEALTH_UNSPECIFIED) {
       return status(lag.getHealth());
     }
@@ -194,6 +197,12 @@ final class LagCells {
         : Cells.enumLabel(trend, "LAG_TREND_");
   }
 
+  /** Returns an empty string for the default. */
+  static String allowedDelay(GroupLag group) {
+    long ms = group.getAllowedDelayMs();
+    return ms == 0 ? "" : ms == Long.MAX_VALUE ? "unlimited" : TimeDisplay.formatShortDuration(ms);
+  }
+
   static Cell catchUpTime(long ms) {
     return ms == 0 ? BLANK : Cell.of(TimeDisplay.formatShortDuration(ms));
   }
@@ -238,6 +247,8 @@ final class LagCells {
       return new Cell("failed", TextStyle.RED);
     }
     String notes = notes(group.getSum()).text();
+    long left = group.getPartitionsList().stream().filter(PartitionLag::getUnsubscribed).count();
+    notes += left == 0 ? "" : (notes.isEmpty() ? "" : ", ") + left + " unsubscribed";
     if (isShareGroup(group)) {
       return new Cell(notes.isEmpty() ? "share group" : "share group, " + notes, TextStyle.YELLOW);
     }

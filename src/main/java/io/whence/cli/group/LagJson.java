@@ -62,12 +62,13 @@ final class LagJson {
   private static String withoutWideFields(GetGroupLagResponse lag) {
     GetGroupLagResponse.Builder trimmedResponse = lag.toBuilder();
     for (GroupLag.Builder group : trimmedResponse.getResultsBuilderList()) {
+      group.clearAllowedDelayMs();
       if (group.hasSum()) {
         group.getSumBuilder().clearTrend().clearCatchUpMs().clearRetentionMarginMs();
       }
       for (PartitionLag.Builder row : group.getPartitionsBuilderList()) {
         row.clearTrend().clearTrendWindowMs().clearCatchUpMs().clearRetentionMarginMs();
-        row.clearBacklogOffsets();
+        row.clearBacklogOffsets().clearUnsubscribed();
       }
     }
     Set<FieldDescriptor> alwaysPrinted =

@@ -101,7 +101,7 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
     if (anyGroup(group -> group.getSum().getHealth() == LagHealth.LAG_HEALTH_MEASURING)) {
       output.note(
           sampled
-              ? "measuring: too few commits so far; sample for at least 2m and three commit intervals, or for 20m if the group never commits"
+              ? "measuring: too few commits so far; sample for at least 2m and three commit intervals, or for 11m if the group never commits"
               : "measuring: a trend needs several commits; add --sample 2m, or three commit intervals if that is longer");
     } else if (sampled
         && partitions().anyMatch(PartitionLag::hasOffsetLag)

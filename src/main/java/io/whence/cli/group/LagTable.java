@@ -41,6 +41,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
           Column.right("max time lag", row -> LagCells.timeLag(row.lag(), "")),
           Column.right("max span", row -> LagCells.span(row.lag(), "")),
           Column.of("status", row -> LagCells.status(row.sum())),
+          Column.right("allowed delay", row -> LagCells.allowedDelay(row.lag())),
           Column.right("catch-up", row -> LagCells.catchUpTime(row.sum().getCatchUpMs())),
           Column.right("retention margin", row -> LagCells.retentionMargin(row.sum())),
           Column.of("unsubscribed", row -> LagCells.unsubscribed(row.summary())),
@@ -90,6 +91,7 @@ public record LagTable(OutputOptions output, TimeDisplay times, boolean showCons
     return (isShareGroup ? "share group " : "group ")
         + DisplayText.printable(group.getGroup())
         + members
+        + (group.hasAllowedDelayMs() ? ", allowed delay " + LagCells.allowedDelay(group) : "")
         + (group.getExists() || group.hasError() ? "" : noOffsetsSuffix);
   }
 

@@ -6,14 +6,17 @@ import io.whence.commit.DescribedGroups;
 import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
+import io.whence.lag.AllowedDelays;
+import io.whence.lag.Assignments;
 import io.whence.lag.LagForecast;
+import io.whence.lag.LagLookup;
 import io.whence.lag.LagMonitor;
 import io.whence.lag.LagMonitors;
+import io.whence.lag.LagReader;
 import io.whence.lag.LagStatus;
 import io.whence.lag.LagSum;
 import io.whence.lag.PartitionLag;
 import io.whence.lag.TopicLagSum;
-import io.whence.lag.TopicLagSum.Assigned;
 import io.whence.log.LogSnapshot;
 import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
@@ -45,6 +48,7 @@ import io.whence.v1.PartitionError;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -114,7 +118,7 @@ public final class LagHandler {
         .chain(
             lookups ->
                 monitor
-                    .measure(source, topics, options.isolation(), readAtMs, scope.brokerWait())
+                    .measure(source, topics, options, readAtMs)
                     .map(measurement -> new Call(request, scope, lookups, measurement)))
         .chain(call -> call.respond(call.select(request.getQueriesList(), groups)));
   }
@@ -158,20 +162,18 @@ public final class LagHandler {
                       requested.getTopic().equals(topic) && requested.getPartitionsCount() == 0);
     }
 
-    List<Lookup> lookups() {
+    List<LagLookup> lookups() {
       return partitions.stream()
           .map(
               partition ->
-                  new Lookup(
+                  new LagLookup(
                       partition, group.flatMap(fetchedGroup -> fetchedGroup.offset(partition))))
           .toList();
     }
   }
 
-  private record Lookup(TopicPartition partition, Optional<CommittedOffset> committed) {}
-
-  /** A partition's lag and its protobuf form, which includes any error. */
-  private record PartitionLagResult(PartitionLag lag, io.whence.v1.PartitionLag message) {}
+  /** A partition's lag, and the response fields that do not derive from it, such as an error. */
+  private record PartitionLagResult(PartitionLag lag, io.whence.v1.PartitionLag details) {}
 
   /** The state of one GetGroupLag call. */
   private static final class Call {
@@ -182,6 +184,8 @@ public final class LagHandler {
     private final LagMonitor.Measurement measurement;
     private final PartitionBudget budget;
     private final EnumMap<LagStatus, Long> statusCounts = new EnumMap<>(LagStatus.class);
+    private final Set<LagLookup> belowStart = new HashSet<>();
+    private FetchedGroups later = name -> Optional.empty();
 
     Call(
         GetGroupLagRequest request,
@@ -229,17 +233,30 @@ public final class LagHandler {
      * partition leader, because a replica may not have reached the committed offset yet.
      */
     Uni<GetGroupLagResponse> respond(List<ExpandedQuery> selected) {
-      List<Lookup> keys = selected.stream().flatMap(query -> query.lookups().stream()).toList();
-      FreshnessRule<Lookup, PartitionLagResult> rule =
-          FreshnessRule.<Lookup, PartitionLagResult>always()
+      List<LagLookup> keys = selected.stream().flatMap(query -> query.lookups().stream()).toList();
+      FreshnessRule<LagLookup, PartitionLagResult> rule =
+          FreshnessRule.<LagLookup, PartitionLagResult>always()
               .acceptingStaleLogIf(this::hasCommittedOffset);
-      return lookups
-          .run(keys, Lookup::partition, rule, this::computeLag)
-          .map(rows -> response(selected, rows::of));
+      return LagLookup.runAll(lookups, keys, rule, this::computeLag, failure -> false)
+          .call(() -> readAgainIfBelowStart(selected).invoke(groups -> later = groups))
+          .map(rows -> response(selected, rows));
+    }
+
+    private Uni<FetchedGroups> readAgainIfBelowStart(List<ExpandedQuery> selected) {
+      List<String> names =
+          selected.stream()
+              .filter(
+                  query ->
+                      !belowStart.isEmpty()
+                          && query.lookups().stream().anyMatch(belowStart::contains))
+              .map(ExpandedQuery::name)
+              .distinct()
+              .toList();
+      return LagReader.readAgain(scope.groupOffsets(logs.source()), names, scope.brokerWait());
     }
 
     /** A stale replica that ends before the committed offset would report the group as ahead. */
-    private boolean hasCommittedOffset(Lookup lookup, LogSnapshot log) {
+    private boolean hasCommittedOffset(LagLookup lookup, LogSnapshot log) {
       long endOffset =
           log.endOffset(
               Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue()));
@@ -247,7 +264,7 @@ public final class LagHandler {
     }
 
     private GetGroupLagResponse response(
-        List<ExpandedQuery> selected, Function<Lookup, PartitionLagResult> lags) {
+        List<ExpandedQuery> selected, Function<LagLookup, PartitionLagResult> lags) {
       GetGroupLagResponse.Builder response =
           GetGroupLagResponse.newBuilder()
               .setSource(logs.source().name())
@@ -288,7 +305,7 @@ public final class LagHandler {
           query, group, members, partitions.of(query, group, members, field), null);
     }
 
-    GroupLag.Builder result(ExpandedQuery selected, Function<Lookup, PartitionLagResult> lags) {
+    GroupLag.Builder result(ExpandedQuery selected, Function<LagLookup, PartitionLagResult> lags) {
       PartitionError error = selected.error();
       if (error != null) {
         statusCounts.merge(LagStatus.FAILED, 1L, Long::sum);
@@ -297,26 +314,37 @@ public final class LagHandler {
       GroupLag.Builder result =
           GroupLag.newBuilder().setGroup(selected.name()).setExists(selected.group().isPresent());
       selected.members().addTo(result);
+      long allowedDelayMs = measurement.allowedDelayMs(selected.name());
+      if (allowedDelayMs != AllowedDelays.DEFAULT_MS) {
+        result.setAllowedDelayMs(allowedDelayMs);
+      }
+      return addPartitions(selected, lags, result);
+    }
+
+    private GroupLag.Builder addPartitions(
+        ExpandedQuery selected,
+        Function<LagLookup, PartitionLagResult> lags,
+        GroupLag.Builder result) {
+      Assignments assignments = selected.members().assignments();
       LagSum sum = new LagSum();
       Map<String, TopicLagSum> topicSums = new TreeMap<>();
       Map<TopicPartition, LagForecast> forecasts = new HashMap<>();
-      for (Lookup lookup : selected.lookups()) {
+      for (LagLookup lookup : selected.lookups()) {
         TopicPartition partition = lookup.partition();
-        PartitionLagResult row = lagOrError(lookup, lags);
+        PartitionLagResult row = lagOrError(selected.name(), lookup, lags);
         statusCounts.merge(row.lag().status(), 1L, Long::sum);
+        TopicLagSum topicSum =
+            topicSums.computeIfAbsent(
+                partition.topic(), topic -> measurement.sum(selected.name(), topic, assignments));
         // A partition requested twice has two results but counts once in the sum.
         LagForecast forecast = forecasts.get(partition);
         if (forecast == null) {
-          Assigned assigned = selected.members().assigned(partition);
-          forecast =
-              topicSums
-                  .computeIfAbsent(
-                      partition.topic(), topic -> measurement.sum(selected.name(), topic))
-                  .add(partition, row.lag(), assigned);
+          forecast = topicSum.add(lookup, row.lag());
           forecasts.put(partition, forecast);
-          sum.add(row.lag(), forecast, assigned == Assigned.YES);
+          sum.add(row.lag(), forecast, assignments.partitions().contains(partition));
         }
-        var message = row.message().toBuilder();
+        var message = LagProtos.partition(partition, row.lag()).mergeFrom(row.details());
+        message.setUnsubscribed(topicSum.isUnsubscribed() && row.lag().committed() >= 0);
         LagProtos.addForecast(message, forecast);
         selected.members().addTo(message, partition);
         result.addPartitions(message);
@@ -332,7 +360,9 @@ public final class LagHandler {
           (topic, topicSum) -> {
             LagSum total = topicSum.finish(selected.coversAllPartitions(topic));
             addHistory(selected, topic, total, result);
-            totals.add(total);
+            if (!topicSum.isUnsubscribed()) {
+              totals.add(total);
+            }
           });
       return totals;
     }
@@ -355,21 +385,25 @@ public final class LagHandler {
     }
 
     private PartitionLagResult lagOrError(
-        Lookup lookup, Function<Lookup, PartitionLagResult> lags) {
+        String group, LagLookup lookup, Function<LagLookup, PartitionLagResult> lags) {
       TopicPartition partition = lookup.partition();
       return PartitionGuard.isolate(
           scope,
           partition.topic(),
           partition.partition(),
-          () -> lags.apply(lookup),
+          () -> {
+            PartitionLagResult row = lags.apply(lookup);
+            return new PartitionLagResult(
+                LagReader.confirmLoss(row.lag(), group, partition, later), row.details());
+          },
           (PartitionError error) -> {
             PartitionLag lag = PartitionLag.none(LagStatus.FAILED, lookup.committed());
             return new PartitionLagResult(
-                lag, LagProtos.partition(partition, lag).setError(error).build());
+                lag, io.whence.v1.PartitionLag.newBuilder().setError(error).build());
           });
     }
 
-    private PartitionLagResult computeLag(Lookup lookup, PartitionAccess access) {
+    private PartitionLagResult computeLag(LagLookup lookup, PartitionAccess access) {
       TopicPartition partition = lookup.partition();
       Optional<CommittedOffset> committed = lookup.committed();
       LogView log;
@@ -380,13 +414,16 @@ public final class LagHandler {
         PartitionLag lagWithoutLog =
             PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
         return new PartitionLagResult(
-            lagWithoutLog, LagProtos.partition(partition, lagWithoutLog).build());
+            lagWithoutLog, io.whence.v1.PartitionLag.getDefaultInstance());
       }
-      PartitionLag lag = measurement.lag(partition.topic(), committed, log, scope.serverTimeMs());
+      PartitionLag lag = measurement.lag(lookup, log, scope.serverTimeMs());
       if (lag.fetchError() != null && !lag.lacksReadAcl()) {
         throw lag.fetchError();
       }
-      var message = LagProtos.partition(partition, lag);
+      if (lag.status() == LagStatus.BELOW_START) {
+        belowStart.add(lookup);
+      }
+      var message = io.whence.v1.PartitionLag.newBuilder();
       Protos.setAge(access.compactionCheckAgeMs(), message::setCompactionCheckAgeMs);
       if (request.hasAcceptStalenessMs()) {
         message.setReplicaStalenessMs(access.stalenessMs());

@@ -28,8 +28,6 @@ import java.util.Set;
 
 /** Derives the status that the CLI and the console show for a group and its partitions. */
 final class LagHealths {
-  /** The margin at which the alert WhenceGroupNearRetention fires. */
-  private static final long AT_RISK_MS = 6 * 3_600_000;
 
   /** A group takes these from its own trend, because a single partition's may be noise. */
   private static final Set<LagHealth> TRENDS =
@@ -45,7 +43,7 @@ final class LagHealths {
     LagHealth worst = LAG_HEALTH_UNSPECIFIED;
     LagSum sum = group.getSum();
     for (PartitionLag.Builder row : group.getPartitionsBuilderList()) {
-      LagHealth health = of(row, group, nowMs);
+      LagHealth health = row.getUnsubscribed() ? LAG_HEALTH_UNSPECIFIED : of(row, group, nowMs);
       row.setHealth(health);
       worst = worse(worst, TRENDS.contains(health) ? ofTrend(sum) : health);
     }
@@ -80,7 +78,7 @@ final class LagHealths {
     boolean keepsUp = row.hasCatchUpMs() && row.getCatchUpMs() == 0;
     if (!keepsUp
         && row.hasRetentionMarginMs()
-        && row.getRetentionMarginMs() < Math.min(AT_RISK_MS, row.getStalenessMs())) {
+        && row.getRetentionMarginMs() < Math.min(LagForecast.AT_RISK_MS, row.getStalenessMs())) {
       return LAG_HEALTH_DATA_AT_RISK;
     }
     boolean isRecent =

@@ -2,14 +2,13 @@ package io.whence.service.group;
 
 import io.whence.commit.DescribedGroups;
 import io.whence.commit.Membership;
-import io.whence.lag.TopicLagSum.Assigned;
+import io.whence.lag.Assignments;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
 import io.whence.v1.PartitionLag;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +20,13 @@ final class LagMembers {
   private final @Nullable Membership membership;
   private final @Nullable WhenceException failure;
   private final Map<TopicPartition, Membership.Member> owners;
+  private final Assignments assignments;
 
   private LagMembers(@Nullable Membership membership, @Nullable WhenceException failure) {
     this.membership = membership;
     this.failure = failure;
     this.owners = membership == null ? Map.of() : membership.owners();
+    this.assignments = membership == null ? Assignments.UNKNOWN : Assignments.of(membership);
   }
 
   static LagMembers of(String group, DescribedGroups described) {
@@ -36,25 +37,8 @@ final class LagMembers {
     }
   }
 
-  /**
-   * Returns the topics that are assigned to the group's members. Returns an empty list for a share
-   * group, because share groups never commit offsets.
-   */
-  List<String> topics() {
-    return isShareGroup()
-        ? List.of()
-        : owners.keySet().stream().map(TopicPartition::topic).distinct().toList();
-  }
-
-  Assigned assigned(TopicPartition partition) {
-    if (membership == null || isShareGroup()) {
-      return Assigned.UNKNOWN;
-    }
-    return owners.containsKey(partition) ? Assigned.YES : Assigned.NO;
-  }
-
-  private boolean isShareGroup() {
-    return membership != null && membership.kind() == io.whence.commit.GroupKind.SHARE;
+  Assignments assignments() {
+    return assignments;
   }
 
   void addTo(GroupLag.Builder result) {

@@ -41,7 +41,7 @@ final class LagPartitions {
       query.getTopicsList().forEach(topic -> topics.add(topic.getTopic()));
       if (query.getTopicsCount() == 0) {
         topics.addAll(committedTopics(query.getGroup(), groups));
-        topics.addAll(members.apply(query.getGroup()).topics());
+        topics.addAll(members.apply(query.getGroup()).assignments().topics());
       }
     }
     return topics;
@@ -62,7 +62,7 @@ final class LagPartitions {
         group.map(GroupChecks::partitionsByTopic).orElse(Map.of());
     List<TopicPartition> partitions = new ArrayList<>();
     if (query.getTopicsCount() == 0) {
-      Set<String> topics = new TreeSet<>(members.topics());
+      Set<String> topics = new TreeSet<>(members.assignments().topics());
       group.map(Group::topics).ifPresent(topics::addAll);
       for (String topic : topics) {
         addAllPartitionsOfTopic(topic, committed.getOrDefault(topic, List.of()), partitions, field);

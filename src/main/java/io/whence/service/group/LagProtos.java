@@ -89,17 +89,18 @@ final class LagProtos {
             .setPartitionCount(sum.partitionCount())
             .setOffsetLag(sum.offsetLag())
             .setRecordLag(sum.recordLag())
-            .setPartitionsWithoutOffset(sum.partitionsWithoutOffset())
-            .setPartitionsStale(sum.partitionsStale())
-            .setPartitionsBelowStart(sum.partitionsBelowStart())
-            .setPartitionsAheadOfEnd(sum.partitionsAheadOfEnd())
+            .setPartitionsWithoutOffset(sum.count(LagStatus.NO_OFFSET))
+            .setPartitionsStale(sum.count(LagStatus.STALE_TOPIC))
+            .setPartitionsBelowStart(sum.count(LagStatus.BELOW_START))
+            .setPartitionsAheadOfEnd(sum.count(LagStatus.AHEAD_OF_END))
             .setPartitionsUncounted(sum.partitionsWithoutRecordLag())
             .setPartitionsUnreadable(sum.partitionsUnreadable())
             .setPartitionsUncommitted(sum.partitionsUncommitted())
             .setUncommittedBacklogOffsets(sum.uncommittedBacklog())
             .setTrend(trend(sum.forecast()))
             .setPartitionsFailed(
-                sum.partitionsFailed() + (allowBounded ? 0 : sum.partitionsWithoutRecordLag()));
+                sum.count(LagStatus.FAILED)
+                    + (allowBounded ? 0 : sum.partitionsWithoutRecordLag()));
     sum.maxTimeLagMs().ifPresent(result::setMaxStalenessMs);
     sum.maxSpanMs().ifPresent(result::setMaxSpanMs);
     sum.forecast().catchUpMs().ifPresent(result::setCatchUpMs);

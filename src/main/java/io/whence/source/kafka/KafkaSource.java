@@ -188,6 +188,11 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         .toList();
   }
 
+  /** Counts the topics that are served, with or without an index. */
+  public int topicCount() {
+    return components.topics.all().size();
+  }
+
   @Override
   public List<TopicInfo> topics() {
     components.refresh.requireInitialized();

@@ -11,6 +11,7 @@ import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
 import io.whence.commit.GroupOffsets;
+import io.whence.commit.GroupReadResult;
 import io.whence.commit.Membership;
 import io.whence.commit.OffsetChange;
 import io.whence.commit.ShareOffset;
@@ -18,6 +19,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** In-memory groups with a callback for reads. Thread safety: thread-safe. */
 public final class KnownGroups implements GroupOffsets {
@@ -34,6 +37,21 @@ public final class KnownGroups implements GroupOffsets {
   private final Map<String, List<ShareOffset>> shareGroups = new ConcurrentHashMap<>();
   private final Map<String, WhenceException> describeFailures = new ConcurrentHashMap<>();
   private volatile Consumer<String> probe = group -> {};
+
+  private final Map<String, Membership> memberships = new ConcurrentHashMap<>();
+  private volatile List<WhenceException> listFailures = List.of();
+
+  public KnownGroups(Group... initial) {
+    Arrays.stream(initial).forEach(group -> groups.put(group.name(), group));
+  }
+
+  public void setMembership(String group, Membership membership) {
+    memberships.put(group, membership);
+  }
+
+  public void failToList(List<WhenceException> failures) {
+    listFailures = failures;
+  }
 
   /** Sets a callback that runs before each read of a group. */
   void probe(Consumer<String> beforeRead) {
@@ -67,7 +85,7 @@ public final class KnownGroups implements GroupOffsets {
           if (describeFailures.containsKey(name)) {
             throw describeFailures.get(name);
           }
-          return Optional.of(share).filter(membership -> shareGroups.containsKey(name));
+          return Optional.ofNullable(shareGroups.containsKey(name) ? share : memberships.get(name));
         };
     return Uni.createFrom().item(described);
   }
@@ -87,6 +105,11 @@ public final class KnownGroups implements GroupOffsets {
   @Override
   public Collection<Group> groups() {
     return List.copyOf(groups.values());
+  }
+
+  @Override
+  public GroupReadResult groups(Predicate<String> nameFilter) {
+    return new GroupReadResult(GroupOffsets.super.groups(nameFilter).groups(), listFailures);
   }
 
   @Override

@@ -3,12 +3,10 @@ package io.whence.service.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
-import io.whence.commit.Group;
-import io.whence.commit.GroupReadResult;
 import io.whence.grpc.GrpcCalls;
 import io.whence.lag.LagMonitors;
 import io.whence.lag.LagPollResult;
-import io.whence.lag.LagSurvey;
+import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
 import io.whence.model.Cancellation;
 import io.whence.remote.FakeBrokers;
@@ -66,10 +64,7 @@ class LagProgressTest {
   }
 
   private LagPollResult poll() {
-    List<Group> all = List.copyOf(groups.groups());
-    return new LagSurvey(
-            source, () -> new GroupReadResult(all, List.of()), monitors.of(source.name()))
-        .poll(Cancellation.NONE);
+    return Lags.survey(source, monitors.of(source.name()), groups).poll(Cancellation.NONE);
   }
 
   @Test

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
 import io.whence.commit.Group;
-import io.whence.commit.GroupReadResult;
 import io.whence.grpc.GrpcCalls;
-import io.whence.lag.LagMonitor;
 import io.whence.lag.LagMonitors;
 import io.whence.lag.LagSurvey;
-import io.whence.lag.TopicLag;
+import io.whence.lag.Lags;
 import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
@@ -119,12 +117,10 @@ class UnindexedGroupsTest {
 
   @Test
   void lagPoll_reportsTimeLagWithoutCountingRecordsOrIndexingTheTopic() {
-    LagSurvey survey =
-        new LagSurvey(
-            source, () -> new GroupReadResult(List.of(GROUP), List.of()), new LagMonitor(CLOCK));
+    LagSurvey survey = Lags.survey(source, CLOCK, GROUP);
 
-    assertThat(survey.poll(Cancellation.NONE).lags())
-        .containsExactly(new TopicLag("g", "t", 600, UnreadRecords.UNCOUNTED, 4600));
+    assertThat(Lags.withoutVerdicts(survey.poll(Cancellation.NONE)))
+        .containsExactly(Lags.of("g", "t", 600, UnreadRecords.UNCOUNTED, 4600));
     assertThat(source.requestedIndexes).isEmpty();
   }
 
@@ -143,13 +139,10 @@ class UnindexedGroupsTest {
   @Test
   void lagPollWithoutScanBudget_stillReportsOffsetLag() {
     broker.scanBytes = 0;
-    var found =
-        new LagSurvey(
-                source, () -> new GroupReadResult(List.of(GROUP), List.of()), new LagMonitor(CLOCK))
-            .poll(Cancellation.NONE);
+    var found = Lags.survey(source, CLOCK, GROUP).poll(Cancellation.NONE);
 
-    assertThat(found.lags())
-        .containsExactly(new TopicLag("g", "t", 600, UnreadRecords.UNCOUNTED, -1));
+    assertThat(Lags.withoutVerdicts(found))
+        .containsExactly(Lags.of("g", "t", 600, UnreadRecords.UNCOUNTED, -1));
     assertThat(found.unknownPartitions()).isEqualTo(1);
     assertThat(broker.fetchedBytes).isZero();
   }

@@ -6,6 +6,7 @@ import io.whence.kafka.client.LeaderMetadata;
 import io.whence.kafka.client.LeaderRouter;
 import io.whence.kafka.client.ProtocolVersions;
 import io.whence.model.ErrorReason;
+import io.whence.model.ReadErrors;
 import io.whence.record.BatchFormat;
 import io.whence.record.RecordBatch;
 import io.whence.remote.Brokers;
@@ -238,9 +239,8 @@ final class LeaderRequest {
     if (error == Errors.OFFSET_OUT_OF_RANGE) {
       request.fail(
           KafkaFault.unavailable(
-              "offset "
-                  + request.timestampOrOffset()
-                  + " was deleted or truncated during the request; retry"));
+              "offset %s %s; retry"
+                  .formatted(request.timestampOrOffset(), ReadErrors.DELETED_DURING_REQUEST)));
     } else if (fault.reason().isRetriable()) {
       router.refreshMetadata();
       request.retry(fault, router.nowMs());

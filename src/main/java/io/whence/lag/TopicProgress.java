@@ -1,0 +1,114 @@
+package io.whence.lag;
+
+import io.whence.lag.CommitSeries.Commit;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's progress in all partitions of a topic. Its monitor also guards the progress of those
+ * partitions.
+ */
+final class TopicProgress {
+  private final long allowedMs;
+  private final LagRules rules;
+  private @Nullable CommitSeries total;
+  private int partitionCount;
+  private long sampledAtMs;
+  private long committedAtMs;
+  private long backlogCommitAtMs;
+  private long intervalMs;
+  private volatile boolean unsubscribed;
+
+  TopicProgress(long allowedMs, long nowMs) {
+    // A group that never alerts still has a status.
+    this.allowedMs = allowedMs == AllowedDelays.UNLIMITED ? AllowedDelays.DEFAULT_MS : allowedMs;
+    rules = new LagRules(allowedMs, nowMs);
+  }
+
+  long allowedMs() {
+    return allowedMs;
+  }
+
+  long toleratedMs() {
+    return allowedMs / 5;
+  }
+
+  LagRules rules() {
+    return rules;
+  }
+
+  /** A topic that the group has left stays so while the group rebalances or is stopped. */
+  boolean isUnsubscribed() {
+    return unsubscribed;
+  }
+
+  void setUnsubscribed(boolean unsubscribed) {
+    this.unsubscribed = unsubscribed;
+  }
+
+  void addCommit(long nowMs, long partitionIntervalMs, boolean keptUp, boolean rewound) {
+    intervalMs = partitionIntervalMs == 0 ? intervalMs : partitionIntervalMs;
+    committedAtMs = nowMs;
+    backlogCommitAtMs = keptUp ? backlogCommitAtMs : nowMs;
+    total = rewound ? null : total;
+    unsubscribed = false;
+  }
+
+  /**
+   * A partition is stalled after the allowed delay. Unless the operator has extended that, a minute
+   * and two commit intervals suffice, counted from the group's last work on a backlog in the topic.
+   */
+  boolean isStall(long idleMs, long partitionIntervalMs, long nowMs) {
+    long knownMs = partitionIntervalMs > 0 ? partitionIntervalMs : intervalMs;
+    return idleMs >= allowedMs
+        || (allowedMs <= AllowedDelays.DEFAULT_MS
+            && knownMs > 0
+            && Math.min(idleMs, nowMs - backlogCommitAtMs)
+                >= Math.max(PartitionProgress.MIN_STALL_MS, 2 * knownMs));
+  }
+
+  /** Samples the sum of the lags at the partitions' last commits, in which noise cancels out. */
+  synchronized void addTotal(List<PartitionProgress> partitions, long nowMs) {
+    long gapMs = nowMs - sampledAtMs;
+    if (gapMs < PartitionProgress.MIN_INTERVAL_MS) {
+      return;
+    }
+    // A slow consumer leaves some partitions waiting, which must not erase its trend.
+    boolean isSlow = forecast(nowMs).trend() == LagTrend.FALLING_BEHIND;
+    total = partitions.size() == partitionCount ? total : null;
+    partitionCount = partitions.size();
+    sampledAtMs = nowMs;
+    List<Commit> lagging = new ArrayList<>();
+    long arrivals = 0;
+    for (PartitionProgress progress : partitions) {
+      Commit commit = progress.lastCommit();
+      if (commit == null || (progress.isPaused() && !isSlow)) {
+        total = null;
+        return;
+      } else if (commit.backlog() > 0) {
+        lagging.add(commit);
+        arrivals += progress.arrivals();
+      }
+    }
+    Commit sum = Commit.sum(lagging, nowMs);
+    if (total == null) {
+      total = new CommitSeries(sum, toleratedMs());
+      return;
+    }
+    total.addArrivals(arrivals, gapMs);
+    if (sum.timeMs() > total.latest().timeMs()) {
+      total.add(sum);
+    }
+  }
+
+  boolean isCommitting(long nowMs) {
+    return nowMs - committedAtMs < Math.min(allowedMs, CommitSeries.PERIOD_MS);
+  }
+
+  synchronized LagForecast forecast(long nowMs) {
+    return total == null || !isCommitting(nowMs)
+        ? LagForecast.UNKNOWN
+        : total.forecast(Math.max(nowMs, sampledAtMs));
+  }
+}

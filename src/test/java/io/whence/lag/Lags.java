@@ -1,0 +1,83 @@
+package io.whence.lag;
+
+import io.whence.commit.Group;
+import io.whence.commit.GroupOffsets;
+import io.whence.lookup.PeerViews;
+import io.whence.model.TopicPartition;
+import io.whence.service.group.KnownGroups;
+import io.whence.source.LogSource;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Creates lag surveys and results for tests. */
+public final class Lags {
+  private Lags() {}
+
+  public static LagSurvey survey(LogSource source, InstantSource clock, Group... groups) {
+    return survey(source, new LagMonitor(clock, AllowedDelays.DEFAULT), new KnownGroups(groups));
+  }
+
+  public static LagSurvey survey(LogSource source, LagMonitor monitor, GroupOffsets offsets) {
+    return new LagSurvey(source, offsets, name -> true, monitor, () -> PeerViews.NONE);
+  }
+
+  /** Returns the lag of a group without members, a forecast or verdicts. */
+  public static TopicLag of(String group, String topic, long offsets, long records, long timeMs) {
+    return of(
+        group,
+        topic,
+        offsets,
+        records,
+        timeMs,
+        LagForecast.UNKNOWN,
+        new TopicLag.Assignment(0, 0, 0));
+  }
+
+  public static TopicLag of(
+      String group,
+      String topic,
+      long offsets,
+      long records,
+      long timeMs,
+      LagForecast forecast,
+      TopicLag.Assignment assignment) {
+    return new TopicLag(group, topic, offsets, records, timeMs, forecast, assignment, Map.of());
+  }
+
+  public static TopicLag withVerdicts(TopicLag lag, Map<LagRule, Boolean> verdicts) {
+    return new TopicLag(
+        lag.group(),
+        lag.topic(),
+        lag.offsetLag(),
+        lag.recordLag(),
+        lag.timeLagMs(),
+        lag.forecast(),
+        lag.assignment(),
+        verdicts);
+  }
+
+  public static List<TopicLag> withoutVerdicts(LagPollResult result) {
+    return result.lags().stream().map(lag -> withVerdicts(lag, Map.of())).toList();
+  }
+
+  /** Returns the key for a partition of topic "t". */
+  static LagLookup lookup(int partition) {
+    return new LagLookup(new TopicPartition("t", partition), Optional.empty());
+  }
+
+  /** Returns the assignments of one member that holds a whole topic. */
+  static Assignments holding(String topic, int partitions) {
+    return new Assignments(
+        1,
+        IntStream.range(0, partitions)
+            .mapToObj(each -> new TopicPartition(topic, each))
+            .collect(Collectors.toSet()),
+        Set.of(topic),
+        true);
+  }
+}
