@@ -303,7 +303,7 @@ spec:
         # The server evaluates the group rules of docs/lag.md. Each alert keeps the last verdict while a restarted
         # server measures again, and its other series ends it when the group is deleted.
         - record: job:whence_group_lag_violated:max
-          expr: 'max by (namespace, job, source, group, topic, rule) (whence_group_lag_violated)'
+          expr: 'max by (namespace, job, source, group, topic, rule) (whence_group_lag_violated >= 0)'
         - alert: WhenceGroupBehind
           expr: >-
             max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_seconds[10m]))

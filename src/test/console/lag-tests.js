@@ -66,6 +66,7 @@ export async function lagTests(t, server, browser, stack) {
       assert.equal(await listedStatus('prompt'), 'Healthy: good');
     }, 120_000);
     await eventually(async () => assert.equal(await listedStatus('stopped'), 'Stopped: warn'));
+    await sees('Allowed delay: 1h 30m');
   });
 
   await t.test('a group that loses ground, or is close to retention, is marked', async () => {

@@ -166,7 +166,13 @@ export class Stack {
    */
   liveServer() {
     const sources = {
-      live: ['writable=true', 'max-staleness=10s', 'lag-interval=1s', 'topics=live.*|lazy.*|events.*'],
+      live: [
+        'writable=true',
+        'max-staleness=10s',
+        'lag-interval=1s',
+        'lag-allowed-delay=stopped-.*=90m',
+        'topics=live.*|lazy.*|events.*',
+      ],
       lazy: ['start=on-demand', 'topics=lazy.*', 'scan-budget=1M', 'index-after=2'],
       direct: ['start=never', 'topics=lazy.*'],
       events: ['event-time=header:at', 'commit-as=live', 'topics=events.*'],

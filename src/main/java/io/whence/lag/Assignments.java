@@ -27,8 +27,4 @@ public record Assignments(
             partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()),
             group.state() == Membership.State.STABLE && !partitions.isEmpty());
   }
-
-  boolean hasLeft(String topic, boolean hadLeft) {
-    return !topics.contains(topic) && (isComplete || hadLeft);
-  }
 }

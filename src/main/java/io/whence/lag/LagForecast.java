@@ -9,15 +9,19 @@ import java.util.OptionalLong;
  * @param windowMs the interval over which the trend was measured
  * @param catchUpMs the estimated time until the group catches up; 0 if it is already keeping up
  *     with the producers; empty if the time is unknown or the group will never catch up
- * @param retentionMarginMs the time until retention can delete the next unread record
+ * @param marginMs the time until retention can delete the next unread record, or {@link
+ *     #UNKNOWN_MARGIN}
  */
 public record LagForecast(
-    LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, OptionalLong retentionMarginMs) {
+    LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, OptionalLong marginMs) {
   /** A consumer whose commits are less than this far behind keeps up. Bursts cause such delays. */
   public static final long TOLERATED_LAG_MS = 120_000;
 
   /** A retention margin below this is a risk, if the record has also waited for longer. */
   public static final long AT_RISK_MS = 6 * 3_600_000;
+
+  /** Hides the longer margins of other partitions, unless they may be a risk. */
+  static final OptionalLong UNKNOWN_MARGIN = OptionalLong.of(-1);
 
   public static final LagForecast UNKNOWN = of(LagTrend.UNKNOWN, 0, -1);
 
@@ -28,6 +32,10 @@ public record LagForecast(
         trend == LagTrend.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(windowMs),
         catchUpMs < 0 ? OptionalLong.empty() : OptionalLong.of(catchUpMs),
         OptionalLong.empty());
+  }
+
+  public OptionalLong retentionMarginMs() {
+    return marginMs.equals(UNKNOWN_MARGIN) ? OptionalLong.empty() : marginMs;
   }
 
   public boolean keepsUp() {
@@ -54,7 +62,7 @@ public record LagForecast(
         catchUpMs.isPresent() && other.catchUpMs.isPresent()
             ? OptionalLong.of(Math.max(catchUpMs.getAsLong(), other.catchUpMs.getAsLong()))
             : OptionalLong.empty(),
-        min(retentionMarginMs, other.retentionMarginMs));
+        min(marginMs, other.marginMs));
   }
 
   /**
@@ -73,6 +81,10 @@ public record LagForecast(
   }
 
   static OptionalLong min(OptionalLong a, OptionalLong b) {
-    return a.isEmpty() || (b.isPresent() && b.getAsLong() < a.getAsLong()) ? b : a;
+    return rank(b) < rank(a) ? b : a;
+  }
+
+  static long rank(OptionalLong marginMs) {
+    return marginMs.equals(UNKNOWN_MARGIN) ? AT_RISK_MS : marginMs.orElse(Long.MAX_VALUE);
   }
 }

@@ -23,6 +23,8 @@ final class LagForecaster {
   private final ExpiringMap<Key, TopicProgress> topics;
   private final Map<Log, LogEnds> ends = new MapMaker().weakValues().makeMap();
 
+  private volatile long lastPollMs;
+
   record Key(String group, String topic, IsolationLevel isolation) {}
 
   /** It includes the topic ID, so that a recreated topic starts without samples. */
@@ -56,16 +58,22 @@ final class LagForecaster {
     return ends.computeIfAbsent(log, key -> new LogEnds(capacity));
   }
 
-  /** Returns a topic's progress if it was sampled recently. */
+  /** Returns a topic's progress if the last poll sampled it. */
   @Nullable TopicProgress find(Key key, long nowMs) {
-    return topics.get(key, nowMs - LagForecast.TOLERATED_LAG_MS);
+    return topics.get(key, recentMs(nowMs));
   }
 
   @Nullable PartitionProgress find(TopicProgress topic, Log log, long nowMs) {
-    return partitions.get(new PartitionKey(topic, log), nowMs - LagForecast.TOLERATED_LAG_MS);
+    return partitions.get(new PartitionKey(topic, log), recentMs(nowMs));
   }
 
-  boolean isFull() {
+  private long recentMs(long nowMs) {
+    return Math.max(lastPollMs, nowMs - AllowedDelays.DEFAULT_MS);
+  }
+
+  /** Returns whether some partitions may be untracked, for lack of memory. */
+  boolean endPoll(long timeMs) {
+    lastPollMs = timeMs;
     return partitions.isFull();
   }
 }

@@ -35,7 +35,7 @@ public final class LagMonitor {
   private final LagHistory history =
       new LagHistory(capacity(HEAP_BYTES / 16, LagHistory.SERIES_BYTES));
   private volatile LagForecaster polls = new LagForecaster(MAX_PARTITIONS);
-  private volatile LagForecaster calls = new LagForecaster(MAX_PARTITIONS / 4);
+  private volatile LagForecaster calls = new LagForecaster(MAX_PARTITIONS / 2);
   private long lastMs;
 
   public LagMonitor(InstantSource clock, AllowedDelays delays) {
@@ -52,7 +52,7 @@ public final class LagMonitor {
     long nowMs = clock.millis();
     if (lastMs - nowMs > PartitionProgress.MIN_STALL_MS) {
       polls = new LagForecaster(MAX_PARTITIONS);
-      calls = new LagForecaster(MAX_PARTITIONS / 4);
+      calls = new LagForecaster(MAX_PARTITIONS / 2);
     }
     lastMs = nowMs;
     return nowMs;
@@ -78,12 +78,10 @@ public final class LagMonitor {
     return abortedTails;
   }
 
-  void endPoll() {
+  /** See {@link LagForecaster#endPoll}. */
+  boolean endPoll(long timeMs) {
     cache.endPoll();
-  }
-
-  boolean isFull() {
-    return polls.isFull();
+    return polls.endPoll(timeMs);
   }
 
   /** Measures lag for a single poll or GetGroupLag call. Thread-safe. */

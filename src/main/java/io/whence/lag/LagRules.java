@@ -14,15 +14,16 @@ final class LagRules {
   private static final long BEHIND_MS = 3_600_000;
   private static final long GROWTH_MS = 300_000;
 
-  /** A better trend or the loss of all members must last this long to end an alert. */
+  /** A better trend or a change of membership must last this long to end an alert. */
   private static final long HOLD_MS = 600_000;
 
   private final long allowedMs;
   private final long firstPollMs;
   private Map<LagRule, Boolean> verdicts = new EnumMap<>(LagRule.class);
   private long maxDelayMs;
-  private long stalledUntilMs;
-  private boolean hadMember;
+  private @Nullable LagRule overdue;
+  private long overdueConfirmedMs;
+  private long silentUntilMs;
   private @Nullable Boolean growing;
   private long growingSinceMs;
   private long betterSinceMs;
@@ -42,14 +43,16 @@ final class LagRules {
   void addPartition(PartitionLag lag, PartitionProgress progress, boolean isNearRetention) {
     LagRule rule = lag.status().isKnown() ? LagRule.STALLED : LagRule.NO_COMMIT;
     add(rule, progress.idleMs() >= allowedMs, progress.isIdleTimeExact());
-    add(LagRule.NEAR_RETENTION, isNearRetention, true);
+    add(LagRule.NEAR_RETENTION, isNearRetention, !lag.isTimeLagUnknown());
+    add(LagRule.BEHIND, false, !lag.isTimeLagUnknown());
     maxDelayMs = Math.max(maxDelayMs, Math.min(progress.waitMs(), lag.timeLagMs().orElse(0)));
   }
 
   /** Ends the poll, and returns the known verdicts. */
-  Map<LagRule, Boolean> finish(TopicProgress topic, LagSum sum, boolean hasMember, long nowMs) {
+  Map<LagRule, Boolean> finish(
+      TopicProgress topic, LagSum sum, boolean hasMember, boolean hasLeft, long nowMs) {
     LagForecast forecast = sum.forecast();
-    // Until then, old timestamps cannot be told from a long wait.
+    // Until then, old timestamps cannot be distinguished from a long wait.
     boolean isObserved = nowMs - firstPollMs >= allowedMs;
     boolean isBehind =
         maxDelayMs > Math.max(BEHIND_MS, allowedMs)
@@ -61,22 +64,35 @@ final class LagRules {
     if (sum.count(LagStatus.FAILED) > 0) {
       verdicts.values().removeIf(violated -> !violated);
     }
-    boolean isOverdue = verdicts.getOrDefault(LagRule.STALLED, false);
-    // The members of a crash loop come and go.
-    stalledUntilMs = hasMember && (isOverdue || !hadMember) ? nowMs + HOLD_MS : stalledUntilMs;
-    hadMember = hasMember;
-    add(
-        LagRule.STOPPED,
-        isOverdue && nowMs >= stalledUntilMs,
-        verdicts.containsKey(LagRule.STALLED));
-    verdicts.replace(LagRule.STALLED, isOverdue && nowMs < stalledUntilMs);
+    add(LagRule.NO_COMMIT, false, sum.partitionsAssigned() > 0);
+    // A group that returns to a topic needs time for its first commit.
+    silentUntilMs = hasLeft ? nowMs + HOLD_MS : silentUntilMs;
+    chooseByMembership(hasMember ? LagRule.STALLED : LagRule.STOPPED, nowMs);
     for (LagRule rule : LagRule.values()) {
-      if (topic.isUnsubscribed()
+      if (nowMs < silentUntilMs
           || (allowedMs == AllowedDelays.UNLIMITED && rule != LagRule.NEAR_RETENTION)) {
         verdicts.put(rule, false);
       }
     }
     return verdicts;
+  }
+
+  /** The choice changes slowly, because the members of a crash loop come and go. */
+  private void chooseByMembership(LagRule current, long nowMs) {
+    Boolean isOverdue = verdicts.get(LagRule.STALLED);
+    if (isOverdue == null) {
+      verdicts.remove(LagRule.STOPPED);
+      return;
+    }
+    if (!isOverdue
+        || overdue == null
+        || overdue == current
+        || nowMs - overdueConfirmedMs >= HOLD_MS) {
+      overdue = isOverdue ? current : null;
+      overdueConfirmedMs = nowMs;
+    }
+    verdicts.put(LagRule.STALLED, overdue == LagRule.STALLED);
+    verdicts.put(LagRule.STOPPED, overdue == LagRule.STOPPED);
   }
 
   private void updateGrowth(TopicProgress topic, LagSum sum, boolean isObserved, long nowMs) {

@@ -25,6 +25,7 @@ public final class LagSum {
   private boolean timeLagUnknown;
   private int assignedWithoutOffsetCount;
   private long uncommittedBacklog;
+  private boolean hasUnknownBacklog;
   private @Nullable LagForecast forecast;
 
   /**
@@ -39,6 +40,7 @@ public final class LagSum {
     }
     if (assigned && lag.status() == LagStatus.NO_OFFSET) {
       assignedWithoutOffsetCount++;
+      hasUnknownBacklog |= lag.backlogOffsets().orElse(0) > 0 && !partitionForecast.keepsUp();
       uncommittedBacklog =
           LongMath.saturatedAdd(uncommittedBacklog, lag.backlogOffsets().orElse(0));
     }
@@ -77,7 +79,7 @@ public final class LagSum {
             total.trend(),
             total.windowMs(),
             hasSlowest ? worst.catchUpMs() : total.catchUpMs(),
-            worst.retentionMarginMs());
+            worst.marginMs());
   }
 
   /** Replaces the worst partition's forecast with that of the worst topic. */
@@ -172,12 +174,12 @@ public final class LagSum {
 
   /**
    * Returns the combined forecast. An assigned partition that has records but no committed offset
-   * counts as having an unknown forecast.
+   * counts as having an unknown forecast, unless it is idle.
    */
   public LagForecast forecast() {
     if (forecast == null) {
       return LagForecast.UNKNOWN;
     }
-    return uncommittedBacklog > 0 ? forecast.worst(LagForecast.UNKNOWN) : forecast;
+    return hasUnknownBacklog ? forecast.worst(LagForecast.UNKNOWN) : forecast;
   }
 }

@@ -85,8 +85,7 @@ public record LagSurvey(
     if (!possiblyAborted.isEmpty()) {
       findAbortedTails(List.copyOf(possiblyAborted), nowMs, cancellation);
     }
-    monitor.endPoll();
-    return totals.result(monitor.isFull());
+    return totals.result(monitor.endPoll(nowMs));
   }
 
   /** Repeats lookups as a read committed consumer, for the next poll to use. */

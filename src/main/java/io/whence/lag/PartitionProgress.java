@@ -37,6 +37,7 @@ final class PartitionProgress {
   private @Nullable CommitSeries commits;
   private long arrivals;
   private long committedAtMs;
+  private long idleSinceMs;
   private long intervalMs;
 
   /** The wait of the next unread record, or {@link LogEnds#UNKNOWN}. */
@@ -50,7 +51,7 @@ final class PartitionProgress {
     this.ends = ends;
     ends.add(first.timeMs, first.end);
     latest = first;
-    firstSampleMs = committedAtMs = first.timeMs;
+    firstSampleMs = committedAtMs = idleSinceMs = first.timeMs;
     behind = first.behind;
     waitMs = ends.waitMs(first.next, first.timeMs);
   }
@@ -66,15 +67,21 @@ final class PartitionProgress {
       commits.addArrivals(arrivals, gapMs);
     }
     boolean moved = sample.committed != latest.committed;
-    if (moved || !sample.behind) {
+    // Records that expire unread are still waiting.
+    boolean isBehind =
+        sample.committed < 0
+            ? (behind && !moved) || arrivals > 0
+            : sample.behind || (behind && sample.belowStart && !moved);
+    if (moved || !isBehind) {
       addCommit(sample, gapMs, moved);
     }
-    if (moved || sample.abortedEnd > latest.abortedEnd) {
-      waitMs = ends.waitMs(sample.next, sample.timeMs);
+    if (moved || sample.abortedEnd > latest.abortedEnd || !behind) {
+      waitMs = ends.waitMs(moved || behind ? sample.next : sample.end - 1, sample.timeMs);
+      idleSinceMs = moved || !behind ? sample.timeMs : idleSinceMs;
     } else {
-      waitMs = behind ? LongMath.saturatedAdd(waitMs, gapMs) : 0;
+      waitMs = LongMath.saturatedAdd(waitMs, gapMs);
     }
-    behind = sample.committed < 0 ? behind || arrivals > 0 : sample.behind;
+    behind = isBehind;
     latest = sample;
   }
 
@@ -106,12 +113,14 @@ final class PartitionProgress {
   }
 
   long waitMs(Sample other) {
-    return ends.waitMs(other.next, other.timeMs);
+    return behind && other.committed == latest.committed
+        ? LongMath.saturatedAdd(waitMs, Math.max(0, other.timeMs - latest.timeMs))
+        : ends.waitMs(other.next, other.timeMs);
   }
 
   /** Returns how long records are known to have waited with no commit. */
   long idleMs() {
-    return Math.min(waitMs(), latest.timeMs - committedAtMs);
+    return Math.min(waitMs(), latest.timeMs - idleSinceMs);
   }
 
   /** Returns false if records may have waited with no commit since before the first sample. */
@@ -142,6 +151,11 @@ final class PartitionProgress {
   /** Returns the forecast for a sample, which may be newer or older than the last one added. */
   LagForecast forecast(Sample sample) {
     LagForecast forecast = LagForecast.UNKNOWN;
+    if (sample.committed < 0) {
+      boolean isIdle =
+          latest.committed < 0 && sample.end > 0 && isIdleTimeExact() && topic.hasOffsets();
+      return isIdle ? LagForecast.of(LagTrend.STEADY, topic.allowedMs(), 0) : forecast;
+    }
     if (isStalled()) {
       forecast =
           sample.committed == latest.committed
@@ -149,7 +163,11 @@ final class PartitionProgress {
               : forecast;
     } else if (commits != null && sample.committed >= latest.committed) {
       forecast = commits.forecast(Math.max(sample.timeMs, latest.timeMs));
+      forecast =
+          forecast.keepsUp() && topic.isLate(idleMs(), intervalMs) ? LagForecast.UNKNOWN : forecast;
     }
-    return sample.behind || forecast.keepsUp() ? forecast : LagForecast.of(LagTrend.UNKNOWN, 0, 0);
+    return sample.behind || (behind && sample.belowStart) || forecast.keepsUp()
+        ? forecast
+        : LagForecast.of(LagTrend.UNKNOWN, 0, 0);
   }
 }

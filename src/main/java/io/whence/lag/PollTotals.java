@@ -115,7 +115,7 @@ final class PollTotals {
     recordProblem(isFull ? FULL_MESSAGE : "");
     return new LagPollResult(
         lags,
-        unknownLagCount,
+        Math.max(unknownLagCount, isFull ? 1 : 0),
         unreadableCount,
         failedGroups,
         firstProblem.isEmpty() ? missingAclMessage : firstProblem);

@@ -58,7 +58,7 @@ record Retention(
   static boolean isAtRisk(OptionalLong marginMs, PartitionLag lag, long waitMs) {
     long delayMs = Math.min(ageMs(lag), waitMs);
     return delayMs >= LagForecast.TOLERATED_LAG_MS
-        && marginMs.orElse(Long.MAX_VALUE) < Math.min(LagForecast.AT_RISK_MS, delayMs);
+        && LagForecast.rank(marginMs) < Math.min(LagForecast.AT_RISK_MS, delayMs);
   }
 
   private static long ageMs(PartitionLag lag) {
@@ -83,8 +83,10 @@ record Retention(
     }
     long sizeBytes = tiered ? 0 : sizes.getOrDefault(partition, 0L);
     long windowMs = Math.min(ageMs, waitMs);
+    OptionalLong unknown =
+        isAtRisk(byAge, lag, waitMs) ? OptionalLong.of(0) : LagForecast.UNKNOWN_MARGIN;
     if (sizeBytes == 0 || windowMs < MIN_RATE_WINDOW_MS) {
-      return isAtRisk(byAge, lag, waitMs) ? OptionalLong.of(0) : OptionalLong.empty();
+      return sizeBytes == 0 ? unknown : OptionalLong.empty();
     }
     // Kafka keeps a record until retention.bytes have been written after it.
     LogBounds bounds = lag.bounds().orElseThrow();
@@ -92,6 +94,8 @@ record Retention(
         (double) sizeBytes / (double) (bounds.endOffset() - bounds.logStartOffset());
     double unreadBytes = bytesPerOffset * (double) lag.offsetLag().orElseThrow();
     double bySizeMs = (double) windowMs * ((double) maxBytes / unreadBytes - 1);
-    return LagForecast.min(byAge, OptionalLong.of((long) Math.max(0, bySizeMs)));
+    OptionalLong marginMs = LagForecast.min(byAge, OptionalLong.of((long) Math.max(0, bySizeMs)));
+    // The size of a log far below its limit may mostly be records below the log start.
+    return sizeBytes > maxBytes / 2 || marginMs.equals(byAge) ? marginMs : unknown;
   }
 }

@@ -47,7 +47,8 @@ public final class TopicLagSum {
     this.assignments = assignments;
     topic = context.samples.track(key, allowedMs, context.timeMs);
     polled = isPoll() ? null : context.polls.find(key, context.timeMs);
-    unsubscribed = assignments.hasLeft(key.topic(), polled != null && polled.isUnsubscribed());
+    unsubscribed =
+        !isPoll() && (polled == null ? topic : polled).isUnsubscribed(key.topic(), assignments);
     if (isPoll()) {
       topic.rules().startPoll();
     }
@@ -57,7 +58,7 @@ public final class TopicLagSum {
     return context.samples.equals(context.polls);
   }
 
-  /** Returns whether the group no longer subscribes to the topic. */
+  /** Returns, during a call, whether the group no longer subscribes to the topic. */
   public boolean isUnsubscribed() {
     return unsubscribed;
   }
@@ -66,12 +67,12 @@ public final class TopicLagSum {
   public LagForecast add(LagLookup lookup, PartitionLag lag) {
     boolean assigned = assignments.partitions().contains(lookup.partition());
     LagForecast forecast = LagForecast.UNKNOWN;
-    if (lag.status().isKnown() || (isPoll() && lag.status() == LagStatus.NO_OFFSET)) {
+    if (lag.status().isKnown() || (assigned && lag.status() == LagStatus.NO_OFFSET)) {
       synchronized (topic) {
         forecast = track(lookup, lag);
       }
     }
-    forecast = unsubscribed || !lag.status().isKnown() ? LagForecast.UNKNOWN : forecast;
+    forecast = unsubscribed ? LagForecast.UNKNOWN : forecast;
     sum.add(lag, forecast, assigned);
     return forecast;
   }
@@ -93,7 +94,7 @@ public final class TopicLagSum {
       synchronized (polled) {
         PartitionProgress known = context.polls.find(polled, log, context.timeMs);
         forecast = known == null ? forecast : known.forecast(sample).orElse(forecast);
-        waitMs = known == null || waitMs != LogEnds.UNKNOWN ? waitMs : known.waitMs(sample);
+        waitMs = known == null ? waitMs : known.waitMs(sample);
       }
     }
     OptionalLong marginMs =
@@ -104,7 +105,8 @@ public final class TopicLagSum {
     if (isPoll()) {
       topic.rules().addPartition(lag, progress, isAtRisk);
       boolean isLate = progress.isStalled() || progress.idleMs() > 3 * topic.toleratedMs();
-      if (context.abortedTails.needsCheck(partition, lag, isLate || isAtRisk)) {
+      if (context.abortedTails.needsCheck(
+          partition, lag, isLate || (isAtRisk && progress.idleMs() > 0))) {
         possiblyAborted.add(lookup);
       }
     }
@@ -146,7 +148,8 @@ public final class TopicLagSum {
 
   /** Returns a poll's result. Call it once, after {@link #finish}. */
   TopicLag conclude() {
-    topic.setUnsubscribed(assignments.hasLeft(key.topic(), topic.isUnsubscribed()));
+    boolean hasLeft =
+        topic.addAssignments(key.topic(), assignments, sum.forecast().trend() == LagTrend.STALLED);
     return new TopicLag(
         key.group(),
         key.topic(),
@@ -155,12 +158,12 @@ public final class TopicLagSum {
             ? sum.recordLag()
             : UnreadRecords.UNCOUNTED,
         sum.maxTimeLagMs().orElse(-1),
-        topic.isUnsubscribed() ? LagForecast.UNKNOWN : sum.forecast(),
+        hasLeft ? LagForecast.UNKNOWN : sum.forecast(),
         new TopicLag.Assignment(
             assignments.memberCount() < 0 ? -1 : sum.partitionsAssigned(),
             sum.partitionsUncommitted(),
             sum.uncommittedBacklog()),
-        topic.rules().finish(topic, sum, assignments.memberCount() != 0, context.timeMs));
+        topic.rules().finish(topic, sum, assignments.memberCount() != 0, hasLeft, context.timeMs));
   }
 
   /** Returns the lookups of a poll whose waiting records may be aborted. */

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's progress in all partitions of a topic. Its monitor also guards the progress of those
+ * A group's progress in all partitions of a topic. Its lock also guards the progress of those
  * partitions.
  */
 final class TopicProgress {
@@ -18,7 +18,8 @@ final class TopicProgress {
   private long committedAtMs;
   private long backlogCommitAtMs;
   private long intervalMs;
-  private volatile boolean unsubscribed;
+  private boolean unsubscribed;
+  private boolean wasStuck;
 
   TopicProgress(long allowedMs, long nowMs) {
     // A group that never alerts still has a status.
@@ -38,13 +39,21 @@ final class TopicProgress {
     return rules;
   }
 
-  /** A topic that the group has left stays so while the group rebalances or is stopped. */
-  boolean isUnsubscribed() {
-    return unsubscribed;
+  /**
+   * A topic that the group has left stays so while the group rebalances or is stopped. A member
+   * that was stuck has not left, but was evicted.
+   */
+  synchronized boolean isUnsubscribed(String topic, Assignments assignments) {
+    return !assignments.topics().contains(topic)
+        && !wasStuck
+        && (assignments.isComplete() || unsubscribed);
   }
 
-  void setUnsubscribed(boolean unsubscribed) {
-    this.unsubscribed = unsubscribed;
+  /** Records the assignments of a poll, and returns {@link #isUnsubscribed}. */
+  synchronized boolean addAssignments(String topic, Assignments assignments, boolean isStalled) {
+    wasStuck = isStalled && (wasStuck || assignments.topics().contains(topic));
+    unsubscribed = isUnsubscribed(topic, assignments);
+    return unsubscribed;
   }
 
   void addCommit(long nowMs, long partitionIntervalMs, boolean keptUp, boolean rewound) {
@@ -60,12 +69,19 @@ final class TopicProgress {
    * and two commit intervals suffice, counted from the group's last work on a backlog in the topic.
    */
   boolean isStall(long idleMs, long partitionIntervalMs, long nowMs) {
-    long knownMs = partitionIntervalMs > 0 ? partitionIntervalMs : intervalMs;
     return idleMs >= allowedMs
-        || (allowedMs <= AllowedDelays.DEFAULT_MS
-            && knownMs > 0
-            && Math.min(idleMs, nowMs - backlogCommitAtMs)
-                >= Math.max(PartitionProgress.MIN_STALL_MS, 2 * knownMs));
+        || isLate(Math.min(idleMs, nowMs - backlogCommitAtMs), partitionIntervalMs);
+  }
+
+  boolean isLate(long idleMs, long partitionIntervalMs) {
+    long knownMs = partitionIntervalMs > 0 ? partitionIntervalMs : intervalMs;
+    return allowedMs <= AllowedDelays.DEFAULT_MS
+        && knownMs > 0
+        && idleMs >= Math.max(PartitionProgress.MIN_STALL_MS, 2 * knownMs);
+  }
+
+  boolean hasOffsets() {
+    return partitionCount > 0;
   }
 
   /** Samples the sum of the lags at the partitions' last commits, in which noise cancels out. */

@@ -1,7 +1,6 @@
 package io.whence.ops;
 
 import java.util.List;
-import picocli.CommandLine.Spec;
 
 /**
  * The metrics of Kafka sources. A followed partition is one that Whence replicates locally, and the

@@ -1,7 +1,6 @@
 package io.whence.ops;
 
 import java.util.List;
-import picocli.CommandLine.Spec;
 
 /**
  * The consumer lag metrics of a Kafka source. A background poll measures the lag periodically;

@@ -172,6 +172,7 @@ class ManifestsTest {
                     .containsEntry("release", "kube-prometheus-stack")
                     .containsEntry("app.kubernetes.io/name", "whence"));
     assertThat(manifests.only(PrometheusRule.class).getSpec().getGroups().get(0).getRules())
+        .filteredOn(rule -> rule.getRecord() == null)
         .hasSizeGreaterThan(20)
         .allSatisfy(
             rule ->

@@ -124,6 +124,18 @@ class LagForecasterTest {
   }
 
   @Test
+  void slowCallEndsAfterLaterOnes_trendIsKept() {
+    script(1_000_000, 100, 200);
+    assertThat(poll(20, 30_000).trend()).isEqualTo(LagTrend.CATCHING_UP);
+    nowMs -= 90_000;
+    committed -= 18_000;
+    var unused = sample("g");
+    nowMs += 90_000;
+    committed += 18_000;
+    assertThat(trends(5)).containsOnly(LagTrend.CATCHING_UP);
+  }
+
+  @Test
   void singleCommitBetweenTwoSamples_givesNoTrend() {
     commitEveryMs = 45_000;
     script(120_000, 100, 80);

@@ -93,9 +93,9 @@ class RetentionMarginTest {
   }
 
   @Test
-  void logAtAQuarterOfItsSizeLimit_marginIsTheTimeToFillIt() throws IOException {
+  void smallLogThatFillsBeforeItsAgeLimit_hasNoMargin() throws IOException {
     var unused = margin(Map.of(), 0, 4, 3, 2, 1);
-    assertThat(margin(oneDayOr(4 * logBytes, false), 0, 4, 3, 2, 1)).hasValue(12 * HOUR_MS);
+    assertThat(margin(oneDayOr(4 * logBytes, false), 0, 4, 3, 2, 1)).isEmpty();
   }
 
   @Test
@@ -103,6 +103,21 @@ class RetentionMarginTest {
     assertThat(margin(oneDayOr(1_000_000, true), 0, 4, 3, 2, 1)).as("tiered").isEmpty();
     assertThat(margin(oneDayOr(1_000_000, false), 1, 4, 0)).as("no rate").isEmpty();
     assertThat(margin(oneDayOr(1_000_000, true), 1, 21, 20, 1)).hasValue(0);
+  }
+
+  @Test
+  void unknownMarginOfOneTopic_hidesALongMarginOfAnotherButNotARisk() {
+    LagForecast unknown = LagForecast.UNKNOWN.withRetentionMarginMs(LagForecast.UNKNOWN_MARGIN);
+    assertThat(
+            unknown
+                .worst(unknown.withRetentionMarginMs(OptionalLong.of(168 * HOUR_MS)))
+                .retentionMarginMs())
+        .isEmpty();
+    assertThat(
+            unknown
+                .worst(unknown.withRetentionMarginMs(OptionalLong.of(HOUR_MS)))
+                .retentionMarginMs())
+        .hasValue(HOUR_MS);
   }
 
   private static Map<String, String> oneDayOr(long bytes, boolean tiered) {

@@ -49,6 +49,7 @@ final class SimulatedTopic {
     long sequence;
     boolean aborted;
     Batch next;
+    Batch lastVisible = this;
   }
 
   private final Traffic traffic;
@@ -142,6 +143,7 @@ final class SimulatedTopic {
             : random.nextInt(written.length);
     batch.endOffset = written[batch.partition].endOffset + batchRecords + markerOffsets;
     batch.timestampMs = nowMs - latenessMs();
+    batch.lastVisible = aborts ? written[batch.partition].lastVisible : batch;
     written[batch.partition].next = batch;
     written[batch.partition] = batch;
     if (batch.equals(processed[batch.partition].next)
@@ -213,8 +215,9 @@ final class SimulatedTopic {
   /** Commits the partitions of one of several members. */
   void commit(int member, int members) {
     for (int partition = member; partition < written.length; partition += members) {
-      if (!processed[partition].aborted && !processed[partition].equals(committed[partition])) {
-        committed[partition] = processed[partition];
+      Batch visible = processed[partition].lastVisible;
+      if (!visible.equals(committed[partition])) {
+        committed[partition] = visible;
         committedAtMs[partition] = nowMs;
       }
     }

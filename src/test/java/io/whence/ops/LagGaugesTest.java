@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whence.lag.LagForecast;
 import io.whence.lag.LagPollResult;
+import io.whence.lag.LagRule;
 import io.whence.lag.LagTrend;
 import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
@@ -82,6 +83,20 @@ class LagGaugesTest {
         .isEqualTo(Map.of("a/t", 0.0, "b/t", 2.0, other, 7.0));
     assertThat(values("whence.group.lag.uncommitted.offsets")).isEqualTo(Map.of(other, 40.0));
     assertThat(messages()).containsEntry(other, 10.0);
+  }
+
+  @Test
+  void aggregatedVerdict_isViolatedIfAnyIs_andOtherwiseUnknownIfAnyIs() {
+    update(
+        new LagGauges("prod", 1, registry),
+        Lags.withVerdicts(
+            lag("a", "t", 1, 1), Map.of(LagRule.STALLED, true, LagRule.BEHIND, false)),
+        Lags.withVerdicts(
+            lag("b", "t", 1, 1), Map.of(LagRule.GROWING, false, LagRule.BEHIND, false)));
+
+    assertThat(registry.get("whence.group.lag.violated").gauges())
+        .extracting(gauge -> gauge.getId().getTag("rule") + "=" + gauge.value())
+        .containsExactlyInAnyOrder("stalled=1.0", "behind=0.0");
   }
 
   @Test

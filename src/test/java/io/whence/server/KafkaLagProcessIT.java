@@ -26,8 +26,12 @@ import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQuery;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -106,6 +110,7 @@ class KafkaLagProcessIT {
             "whence.kafka.full.lag-interval=500ms",
             "whence.kafka.lean.bootstrap=" + broker.bootstrapServers(),
             "whence.kafka.lean.start=on-demand",
+            "whence.kafka.lean.lag-allowed-delay=job-urgent=2s,job-.*=none",
             "whence.kafka.lean.refresh=500ms",
             "whence.kafka.lean.lag-interval=200ms");
     client = server.client();
@@ -302,6 +307,59 @@ class KafkaLagProcessIT {
         () ->
             assertThat(gauge("retention_margin_seconds", "lean", "full"))
                 .isCloseTo(3 * 3_600.0, HALF_AN_HOUR));
+  }
+
+  @Test
+  void allowedDelay_ofTheFirstMatchingPatternDecidesTheVerdict() throws Exception {
+    KafkaTopics.create(admin, "jobs", 1);
+    produce("jobs", 0);
+    commit("job-nightly", "jobs", 0, 0);
+    commit("job-urgent", "jobs", 0, 0);
+
+    String stopped =
+        "whence_group_lag_violated{group=\"%s\",rule=\"stopped\",source=\"lean\",topic=\"jobs\"} %s";
+    eventually(
+        () ->
+            assertThat(server.get("/q/metrics").body())
+                .contains(stopped.formatted("job-urgent", 1), stopped.formatted("job-nightly", 0)));
+    assertThat(lag("lean", "job-urgent").getAllowedDelayMs()).isEqualTo(2_000);
+    assertThat(lag("lean", "job-nightly").getAllowedDelayMs()).isEqualTo(Long.MAX_VALUE);
+    assertThat(lag("full", "job-urgent").hasAllowedDelayMs()).isFalse();
+  }
+
+  /** Calls race with each purge. Compaction keeps the records out of the cache. */
+  @ParameterizedTest
+  @ValueSource(strings = {"full", "lean"})
+  void consumerDeletesWhatItCommitted_neverLosesRecordsOrFails(String source) throws Exception {
+    String name = "purged-" + source;
+    KafkaTopics.create(
+        admin,
+        new NewTopic(name, 1, (short) 1).configs(Map.of("cleanup.policy", "compact,delete")));
+    produce(name, 0, 0);
+    commit(name, name, 0, 0);
+    eventually(() -> assertThat(lag(source, name).getSum().getRecordLag()).isEqualTo(2));
+    Set<LagStatus> statuses = new HashSet<>();
+    for (int i = 1; i <= 60; i++) {
+      int offset = i;
+      var purge =
+          new FutureTask<Void>(
+              () -> {
+                produce(name, 0);
+                commit(name, name, 0, offset);
+                deleteBefore(name, offset);
+                return null;
+              });
+      ForkJoinPool.commonPool().execute(purge);
+      do {
+        statuses.add(lag(source, name).getPartitions(0).getStatus());
+      } while (!purge.isDone());
+      purge.get();
+    }
+    assertThat(statuses).containsExactly(LagStatus.LAG_STATUS_BEHIND);
+
+    deleteBefore(name, 61);
+    eventually(() -> assertThat(lag(source, name).getPartitions(0).getLostOffsets()).isEqualTo(1));
+    admin.deleteConsumerGroups(List.of(name)).all().get();
   }
 
   private static void assertUncommitted(GroupLag lag) {

@@ -65,7 +65,7 @@ final class LagHealths {
       case LAG_STATUS_AHEAD_OF_END -> LAG_HEALTH_AHEAD_OF_END;
       case LAG_STATUS_STALE_TOPIC -> LAG_HEALTH_STALE_TOPIC;
       case LAG_STATUS_NO_OFFSET ->
-          row.getMemberId().isEmpty() || row.getBacklogOffsets() == 0
+          row.getMemberId().isEmpty() || row.getBacklogOffsets() == 0 || row.hasCatchUpMs()
               ? LAG_HEALTH_UNSPECIFIED
               : LAG_HEALTH_NO_COMMIT;
       case LAG_STATUS_FAILED ->

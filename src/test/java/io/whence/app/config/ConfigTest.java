@@ -163,6 +163,12 @@ class ConfigTest {
     "whence.kafka.prod.lag-interval, -1s",
     "whence.kafka.prod.lag-groups, (",
     "whence.kafka.prod.lag-max-series, 0",
+    "whence.kafka.prod.lag-allowed-delay, 90m",
+    "whence.kafka.prod.lag-allowed-delay, etl=90",
+    "whence.kafka.prod.lag-allowed-delay, etl=0s",
+    "whence.kafka.prod.lag-allowed-delay, etl=-1h",
+    "whence.kafka.prod.lag-allowed-delay, etl=99999999999999999999d",
+    "whence.kafka.prod.lag-allowed-delay, *=1h",
   })
   void invalidKafkaSourceSetting_isReportedWithItsKey(String key, String value) {
     assertThat(

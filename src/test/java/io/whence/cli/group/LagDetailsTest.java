@@ -41,6 +41,24 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
+  void allowedDelayAndUnsubscribedTopic_areShownInTablesButNotInPlainJson() {
+    GroupLag.Builder group = stopped().setAllowedDelayMs(5_400_000);
+    group.getPartitionsBuilder(0).setUnsubscribed(true);
+    respond(group);
+    respond(group);
+    respond(group.setAllowedDelayMs(Long.MAX_VALUE));
+
+    assertThat(run("lag", "billing", "--format", "json")).isZero();
+    assertThat(out.toString()).doesNotContain("allowedDelay", "unsubscribed");
+    assertThat(run("lag", "billing")).isZero();
+    assertThat(out.toString())
+        .contains("allowed delay 1h 30m")
+        .containsPattern("orders .* unsubscribed");
+    assertThat(run("lag", "billing", "--sum")).isZero();
+    assertThat(out.toString()).containsPattern("billing .* unlimited .* 1 unsubscribed");
+  }
+
+  @Test
   void wideOption_csvHasExtraColumnsAndEscapesSpreadsheetFormulaInClientId() {
     respond(running());
 

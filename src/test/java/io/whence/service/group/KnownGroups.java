@@ -42,7 +42,11 @@ public final class KnownGroups implements GroupOffsets {
   private volatile List<WhenceException> listFailures = List.of();
 
   public KnownGroups(Group... initial) {
-    Arrays.stream(initial).forEach(group -> groups.put(group.name(), group));
+    Arrays.stream(initial).forEach(this::put);
+  }
+
+  void put(Group group) {
+    groups.put(group.name(), group);
   }
 
   public void setMembership(String group, Membership membership) {

@@ -3,12 +3,18 @@ package io.whence.service.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.Commits;
+import io.whence.commit.Group;
+import io.whence.commit.GroupKind;
+import io.whence.commit.GroupState;
+import io.whence.commit.Membership;
 import io.whence.grpc.GrpcCalls;
 import io.whence.lag.LagMonitors;
 import io.whence.lag.LagPollResult;
+import io.whence.lag.LagRule;
 import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
 import io.whence.model.Cancellation;
+import io.whence.model.TopicPartition;
 import io.whence.remote.FakeBrokers;
 import io.whence.remote.UnindexedSource;
 import io.whence.service.call.CallLimits;
@@ -19,12 +25,14 @@ import io.whence.testkit.ManualClock;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupQuery;
+import io.whence.v1.LagHealth;
 import io.whence.v1.LagSample;
 import io.whence.v1.LagTrend;
 import io.whence.v1.TopicPartitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,7 +59,11 @@ class LagProgressTest {
             new OpenSources(new SourceCatalog(List.of(source)), Map.of(source.name(), groups)),
             new CallLimits(10, 1, 1, 1, 1, Duration.ofHours(1)),
             CallListener.NOOP);
-    var request = GetGroupLagRequest.newBuilder().addQueries(query).setIncludeHistory(true);
+    var request =
+        GetGroupLagRequest.newBuilder()
+            .addQueries(query)
+            .setIncludeHistory(true)
+            .setIncludeMembers(true);
     return new LagHandler(monitors)
         .handle(request.build(), scope)
         .await()
@@ -110,6 +122,59 @@ class LagProgressTest {
     assertThat(samples)
         .allMatch(sample -> sample.getOffsetLag() == 600)
         .allMatch(sample -> sample.getMaxStalenessMs() == sample.getTimeMs() - (T + 400));
+  }
+
+  @Test
+  void callThatSeesAnOutdatedCommit_changesNeitherTrendNorVerdict() {
+    commit("g", 0, 400);
+    for (int i = 0; i < 22; i++) {
+      var unused = poll();
+      clock.advance(30_000);
+    }
+    commit("g", 0, 300);
+    assertThat(call().getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_UNSPECIFIED);
+    commit("g", 0, 400);
+    clock.advance(2_000);
+
+    assertThat(call().getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_STALLED);
+    assertThat(poll().lags().get(0).verdicts()).containsEntry(LagRule.STOPPED, true);
+  }
+
+  @Test
+  void partitionWithoutCommit_stopsDecidingTheStatusOnceItHasProvedIdle() {
+    var offsets = new TreeMap<>(Map.of("t", new TreeMap<>(Map.of(0, Commits.offset(1_000)))));
+    groups.put(Group.of("g", new GroupState(GroupKind.CLASSIC, 1, -1), new TreeMap<>(offsets)));
+    var member =
+        new Membership.Member(
+            "m", "app", "host", List.of(new TopicPartition("t", 0), new TopicPartition("t", 1)));
+    groups.setMembership(
+        "g", new Membership(GroupKind.CLASSIC, Membership.State.STABLE, List.of(member)));
+    assertThat(call().getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_NO_COMMIT);
+    for (int i = 0; i < 22; i++) {
+      var unused = poll();
+      clock.advance(30_000);
+    }
+
+    assertThat(call().getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_HEALTHY);
+    assertThat(call().getSum().getUncommittedBacklogOffsets()).isEqualTo(1_000);
+  }
+
+  @Test
+  void topicThatTheGroupLeft_isMarkedAndDecidesNoStatus() {
+    commit("g", 0, 400);
+    var member = new Membership.Member("m", "app", "host", List.of(new TopicPartition("other", 0)));
+    groups.setMembership(
+        "g", new Membership(GroupKind.CLASSIC, Membership.State.STABLE, List.of(member)));
+
+    GroupLag lag =
+        call(
+            GroupQuery.newBuilder()
+                .setGroup("g")
+                .addTopics(TopicPartitions.newBuilder().setTopic("t")));
+
+    assertThat(lag.getPartitions(0).getUnsubscribed()).isTrue();
+    assertThat(lag.getSum().getOffsetLag()).isEqualTo(600);
+    assertThat(lag.getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_UNSPECIFIED);
   }
 
   @Test
