@@ -91,7 +91,7 @@ class LagSimulationTest {
   @Tag(Tags.CAMPAIGN)
   void twentySeeds_falseAndLateAlertsAreRare() throws IOException {
     long first = Seeds.seed();
-    for (int i = 0; i < Integer.getInteger("whence.simulation.seeds", 20); i++) {
+    for (int i = 0; i < 20; i++) {
       var unused = simulate(first + i, 12);
     }
     assertMissRatesAtMost(0.01, 0.01, 0.02);

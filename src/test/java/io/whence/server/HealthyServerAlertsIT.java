@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.whence.testkit.Command;
 import io.whence.testkit.Directories;
+import io.whence.testkit.FreePorts;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
@@ -109,6 +110,7 @@ class HealthyServerAlertsIT {
     List<String> settings = new ArrayList<>(source(broker, "prod", "start=earliest"));
     settings.addAll(
         List.of(
+            "whence.grpc.port=" + FreePorts.next(),
             "whence.embedded.enabled=false",
             "whence.cluster.name=test",
             "whence.cluster.replication-factor=1",
