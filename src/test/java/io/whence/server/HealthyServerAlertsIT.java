@@ -56,15 +56,25 @@ class HealthyServerAlertsIT {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       createTopicAndGroup(broker, admin);
-      List<String> single = new ArrayList<>(source(broker, "empty", "topics=nothing"));
+      record("empty", source(broker, "prod", "topics=nothing"));
+      // A source without topics also logs a warning if it lists them during startup.
+      series.removeIf(each -> each.get("series").startsWith("whence_log_warnings_total"));
+      List<String> single = new ArrayList<>();
       single.add("whence.archive.copy.dirs=" + copyOfLogs(broker));
+      await()
+          .atMost(LIMIT)
+          .ignoreExceptions()
+          .until(
+              () ->
+                  !admin
+                      .listConsumerGroupOffsets("billing")
+                      .partitionsToOffsetAndMetadata()
+                      .get()
+                      .isEmpty());
       single.addAll(source(broker, "events", "event-time=value:/at"));
       single.add("whence.kafka.events.commit-as=from-earliest");
       STARTS.forEach(start -> single.addAll(source(broker, "from-" + start, "start=" + start)));
-      try (var server =
-          ServerProcess.start(directory.resolve("single"), single.toArray(String[]::new))) {
-        record("single", server);
-      }
+      record("single", single);
       // One of the nodes owns no partition.
       try (var a = node(broker, "a");
           var b = node(broker, "b")) {
@@ -74,7 +84,7 @@ class HealthyServerAlertsIT {
       }
     }
 
-    assertThat(evaluate("{alertname=\"WhenceNoTopicFollowed\",source=\"empty\"}"))
+    assertThat(evaluate("{alertname=\"WhenceNoTopicFollowed\",instance=\"empty\"}"))
         .contains("SUCCESS");
   }
 
@@ -94,9 +104,9 @@ class HealthyServerAlertsIT {
 
   private Path copyOfLogs(KafkaBroker broker) {
     Path copy = directory.resolve("copy");
-    broker.pause();
+    broker.stop();
     Directories.copy(broker.logDir(), copy);
-    broker.resume();
+    broker.restart();
     return copy;
   }
 
@@ -125,9 +135,17 @@ class HealthyServerAlertsIT {
         && node.metric("whence_peer_unreachable\\{[^}]*}") == 0;
   }
 
+  private void record(String instance, List<String> settings) {
+    try (var server =
+        ServerProcess.start(directory.resolve(instance), settings.toArray(String[]::new))) {
+      record(instance, server);
+    }
+  }
+
   /** Holds a scrape for four hours, in which each counter repeats its increase over a few polls. */
   private void record(String instance, ServerProcess server) {
     Map<String, Double> first = scrapeAfterPolls(instance, server);
+    server.log().lines().filter(line -> line.contains(" WARN ")).forEach(System.out::println);
     scrapeAfterPolls(instance, server)
         .forEach(
             (name, value) -> {
@@ -170,7 +188,7 @@ class HealthyServerAlertsIT {
     var query =
         Map.of(
             "expr",
-            "count by (alertname, source) (last_over_time(ALERTS{alertstate=\"firing\"}[4h]))",
+            "count by (alertname, instance) (last_over_time(ALERTS{alertstate=\"firing\"}[4h]))",
             "eval_time",
             "4h",
             "exp_samples",
