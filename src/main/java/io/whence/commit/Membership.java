@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -32,8 +33,17 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
     DEAD
   }
 
-  /** An active member and its assigned partitions. */
-  public record Member(String id, String clientId, String host, List<TopicPartition> assignment) {
+  /** An active member and its assigned partitions. Only a static member has an instance ID. */
+  public record Member(
+      String id,
+      String clientId,
+      String host,
+      List<TopicPartition> assignment,
+      Optional<String> instanceId) {
+    public Member(String id, String clientId, String host, List<TopicPartition> assignment) {
+      this(id, clientId, host, assignment, Optional.empty());
+    }
+
     /**
      * Sorts the partitions and removes the leading slash that brokers include in the host, as in
      * {@code /10.0.0.1}.
@@ -121,5 +131,18 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
             .collect(Collectors.joining("; "));
     int more = members.size() - MAX_MEMBERS_IN_SUMMARY;
     return more > 0 ? shown + "; and " + more + " more" : shown;
+  }
+
+  /** Returns a sentence to append to the {@link #summary}, if any member is static. */
+  public static String staticMemberAdvice(List<Member> members) {
+    String instances =
+        members.stream()
+            .flatMap(member -> member.instanceId().stream())
+            .limit(MAX_MEMBERS_IN_SUMMARY)
+            .collect(Collectors.joining(", "));
+    return instances.isEmpty()
+        ? ""
+        : ". A static member (group.instance.id %s) stays after it stops, until its session ends; retry then, or use reset --wait"
+            .formatted(instances);
   }
 }

@@ -8,8 +8,13 @@ import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.Tags;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,11 +35,16 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.JoinGroupRequest;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,7 +71,11 @@ class RunningGroupsIT {
                 "share.coordinator.state.topic.num.partitions", "1"));
     admin = broker.admin();
     var enabled = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE);
-    admin.updateFeatures(Map.of("share.version", enabled), new UpdateFeaturesOptions()).all().get();
+    admin
+        .updateFeatures(
+            Map.of("share.version", enabled, "group.version", enabled), new UpdateFeaturesOptions())
+        .all()
+        .get();
     KafkaCoordinators.await(admin);
   }
 
@@ -141,6 +155,38 @@ class RunningGroupsIT {
   }
 
   @Test
+  void connectWorkerGroup_isAUserErrorThatNamesTheConnectorGroups() throws IOException {
+    KafkaTopics.create(admin, "sunk", 1);
+    joinAsConnectWorker("workers");
+    for (String command :
+        List.of(
+            "lag workers",
+            "lag workers --topic sunk",
+            "reset workers --to-earliest",
+            "reset workers --topic sunk --to-earliest",
+            "reset workers --topic sunk --to-earliest --apply --wait 1h",
+            "commit workers sunk:0=0",
+            "commit workers sunk:0=0 --dry-run",
+            "commit workers sunk:0=0 --atomic",
+            "offsets workers --delete --yes")) {
+      err.getBuffer().setLength(0);
+      StringWriter out = new StringWriter();
+      assertThat(run(command, out)).as("%s: %s%s", command, out, err).isBetween(1, 2);
+      assertThat(out.toString() + err).as(command).contains("UNSUPPORTED", "connect-NAME");
+    }
+  }
+
+  @Test
+  void resetAfterAStaticMemberStops_namesItsInstanceAndAdvisesWaiting() {
+    join("pinned", Map.of("group.protocol", "consumer", "group.instance.id", "pod-0")).close();
+
+    assertThat(run("reset pinned --topic pinned --to-earliest --apply", new StringWriter()))
+        .isEqualTo(2);
+    assertThat(err.toString())
+        .contains("GROUP_ACTIVE", "group.instance.id pod-0", "until its session ends", "--wait");
+  }
+
+  @Test
   void lagOfShareGroup_showsTheOffsetLagReportedByTheBroker() {
     KafkaTopics.create(admin, "jobs", 1);
     try (var consumer =
@@ -181,10 +227,15 @@ class RunningGroupsIT {
 
   /** Creates a topic of ten records, and joins the group of the same name. */
   private static KafkaConsumer<String, String> join(String name) {
+    return join(name, Map.of());
+  }
+
+  private static KafkaConsumer<String, String> join(String name, Map<String, ?> extra) {
     KafkaTopics.create(admin, name, 1);
     produce(name, 10);
     Map<String, Object> settings = new HashMap<>(settings(name));
     settings.put("enable.auto.commit", false);
+    settings.putAll(extra);
     var consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     consumer.subscribe(List.of(name));
@@ -236,5 +287,28 @@ class RunningGroupsIT {
   private int run(String line, StringWriter out) {
     String[] args = (line + " --bootstrap-server " + broker.bootstrapServers()).split(" ");
     return Whence.run(args, new PrintWriter(out), new PrintWriter(err));
+  }
+
+  /** Joins with JoinGroup version 3, the last that needs no member ID. */
+  private static void joinAsConnectWorker(String group) throws IOException {
+    var join =
+        new JoinGroupRequestData()
+            .setGroupId(group)
+            .setProtocolType("connect")
+            .setSessionTimeoutMs(600_000)
+            .setRebalanceTimeoutMs(600_000);
+    join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("sessioned"));
+    short version = 3;
+    ByteBuffer request =
+        new JoinGroupRequest(join, version)
+            .serializeWithHeader(new RequestHeader(ApiKeys.JOIN_GROUP, version, "worker", 1));
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), Utils.getPort(broker.bootstrapServers()))) {
+      socket.setSoTimeout(120_000);
+      var out = new DataOutputStream(socket.getOutputStream());
+      out.writeInt(request.remaining());
+      out.write(Utils.toArray(request));
+      assertThat(socket.getInputStream().read()).isNotNegative();
+    }
   }
 }

@@ -6,12 +6,16 @@ import io.whence.commit.Membership;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.DescribeShareGroupsOptions;
@@ -28,6 +32,10 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * therefore tries the APIs in turn. Not thread-safe.
  */
 final class GroupDescriber {
+  /** The admin client reports another protocol type only in this message. */
+  private static final Pattern OTHER_PROTOCOL =
+      Pattern.compile("is not a consumer group \\((.*)\\)\\.$");
+
   private final ReconnectingAdmin admin;
   private final Deadline deadline;
   private final BrokerWait wait;
@@ -93,10 +101,27 @@ final class GroupDescriber {
           } catch (GroupIdNotFoundException | UnsupportedVersionException e) {
             notFound.add(name);
           } catch (RuntimeException e) {
-            failures.put(name, e);
+            failures.put(name, explain(name, e));
           }
         });
     return notFound;
+  }
+
+  private static RuntimeException explain(String group, RuntimeException failure) {
+    Matcher protocol = OTHER_PROTOCOL.matcher(String.valueOf(failure.getMessage()));
+    if (!protocol.find()) {
+      return failure;
+    }
+    String type = protocol.group(1);
+    String remedy =
+        type.equals("connect")
+            ? "it coordinates Kafka Connect workers, so use the sink connector's group, connect-NAME"
+            : "use a group that 'whence groups' lists";
+    String message =
+        "group '%s' is not a consumer group (protocol type '%s'); %s"
+            .formatted(group, type, remedy);
+    return WhenceException.of(
+        ErrorReason.UNSUPPORTED, message, "group", group, "protocol_type", type);
   }
 
   private Map<String, KafkaFuture<ConsumerGroupDescription>> consumerGroups(List<String> names) {

@@ -76,7 +76,8 @@ final class GroupMembers {
         "group '"
             + group
             + "' has active members that would overwrite the new offsets; stop them first: "
-            + summary,
+            + summary
+            + Membership.staticMemberAdvice(members),
         "group",
         group,
         "members",

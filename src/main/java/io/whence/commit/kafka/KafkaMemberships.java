@@ -65,7 +65,8 @@ final class KafkaMemberships {
         member.consumerId(),
         member.clientId(),
         member.host(),
-        member.assignment().topicPartitions().stream().map(KafkaTypes::partition).toList());
+        member.assignment().topicPartitions().stream().map(KafkaTypes::partition).toList(),
+        member.groupInstanceId());
   }
 
   private static Member member(ShareMemberDescription member) {
@@ -84,7 +85,8 @@ final class KafkaMemberships {
         tasks.partitions().forEach(number -> partitions.add(new TopicPartition(topic, number)));
       }
     }
-    return new Member(member.memberId(), member.clientId(), member.clientHost(), partitions);
+    return new Member(
+        member.memberId(), member.clientId(), member.clientHost(), partitions, member.instanceId());
   }
 
   private static Membership membership(GroupKind kind, GroupState state, Stream<Member> members) {

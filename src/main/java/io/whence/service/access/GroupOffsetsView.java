@@ -302,7 +302,9 @@ final class GroupOffsetsView implements GroupOffsets {
           member.assignment().stream()
               .filter(partition -> isTopicVisible(partition.topic()))
               .toList();
-      members.add(new Membership.Member(member.id(), member.clientId(), member.host(), visible));
+      members.add(
+          new Membership.Member(
+              member.id(), member.clientId(), member.host(), visible, member.instanceId()));
     }
     return new Membership(membership.kind(), membership.state(), members);
   }

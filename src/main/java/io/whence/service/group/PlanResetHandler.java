@@ -60,6 +60,7 @@ public final class PlanResetHandler {
             target -> {
               LogSource source = scope.source(request.getSource());
               return ResetTargets.fetchGroup(source, request.getGroup(), scope)
+                  .call(group -> checkGroupType(request, group, source, scope))
                   .call(group -> refreshTopicMetadata(request, target, group, source, scope))
                   .map(
                       group ->
@@ -71,6 +72,18 @@ public final class PlanResetHandler {
                               isolation))
                   .chain(reset -> authorizeAndPlan(reset, request, source, limits, scope));
             });
+  }
+
+  /** Rejects a group of another type, which would otherwise be reported as missing. */
+  private static Uni<?> checkGroupType(
+      PlanResetRequest request, Group group, LogSource source, CallScope scope) {
+    if (!group.isEmpty() || request.getTopicsCount() > 0) {
+      return Uni.createFrom().voidItem();
+    }
+    return scope
+        .groupOffsets(source)
+        .describe(List.of(group.name()), scope.brokerWait())
+        .map(described -> ResetRisks.membershipWarnings(group, described));
   }
 
   /** Refreshes the topic metadata, so that the plan covers the partitions that currently exist. */

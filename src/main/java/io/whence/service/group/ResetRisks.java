@@ -108,6 +108,10 @@ final class ResetRisks {
     try {
       membership = described.membership(group.name()).orElseGet(() -> membershipFromOffsets(group));
     } catch (WhenceException e) {
+      // A group with a custom protocol can still commit offsets, and can be reset once it stops.
+      if (e.metadata().containsKey("protocol_type") && group.isEmpty()) {
+        throw e;
+      }
       return plan.addWarnings("could not check the group's members and state: " + e.getMessage());
     }
     membership.rejectShareGroup(group.name());
@@ -115,7 +119,8 @@ final class ResetRisks {
       plan.addAllMembers(MembershipProtos.members(membership))
           .addWarnings(
               "the group has active members; stop them before applying the plan: "
-                  + Membership.summary(membership.members()));
+                  + Membership.summary(membership.members())
+                  + Membership.staticMemberAdvice(membership.members()));
     } else if (membership.state() == Membership.State.DEAD && group.isEmpty()) {
       plan.setCreatesGroup(true).addWarnings("the group does not exist; this reset creates it");
     } else if (membership.kind() == GroupKind.CLASSIC) {
