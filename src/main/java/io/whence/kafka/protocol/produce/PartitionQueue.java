@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The unacknowledged batches of one partition. Only the first batch is ever in flight. If the
  * broker may already have written that batch, retries keep its producer ID and sequence number, so
- * that the broker discards the duplicate. Confined to the I/O thread.
+ * that the broker discards the duplicate. It cannot if it has expired the producer ID meanwhile,
+ * which it does by the records' timestamps. Confined to the I/O thread.
  */
 final class PartitionQueue implements LeaderRouter.Routable {
 
