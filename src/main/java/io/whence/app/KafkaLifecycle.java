@@ -289,8 +289,7 @@ final class KafkaLifecycle implements SourceLifecycle {
           "unknown Kafka client settings; check their spelling: source=%s settings=%s",
           name, unknownKeys);
     }
-    List<String> ignoredKeys = ClientProperties.unusedKeys(clientConfig.keySet());
-    clientConfig.keySet().removeAll(ClientProperties.IGNORED);
+    List<String> ignoredKeys = ClientProperties.removeUnused(clientConfig.keySet());
     if (!ignoredKeys.isEmpty()) {
       LOG.infof("ignoring Kafka client settings: source=%s settings=%s", name, ignoredKeys);
     }

@@ -24,31 +24,10 @@ import org.apache.kafka.clients.producer.ProducerConfig;
  * use.
  */
 public final class ClientProperties {
-  /**
-   * Settings that Whence ignores, because they tune an application's own producer or consumer.
-   * Whence needs Kafka's default values for these settings in order to commit offsets in
-   * transactions, retry admin requests and consume without a group.
-   */
-  public static final Set<String> IGNORED =
-      Set.of(
-          "acks",
-          "delivery.timeout.ms",
-          "enable.idempotence",
-          "fetch.min.bytes",
-          "group.instance.id",
-          "group.protocol",
-          "group.remote.assignor",
-          "interceptor.classes",
-          "linger.ms",
-          "max.in.flight.requests.per.connection",
-          "partition.assignment.strategy",
-          "partitioner.class",
-          "retries",
-          "transaction.two.phase.commit.enable");
 
   /**
    * The producer and consumer settings that Whence applies. It also applies all admin client
-   * settings.
+   * settings except {@code retries}, because it needs the default to retry admin requests.
    */
   private static final Set<String> APPLIED_SETTINGS =
       Set.of(
@@ -57,6 +36,7 @@ public final class ClientProperties {
           "fetch.max.bytes",
           "fetch.max.wait.ms",
           "max.partition.fetch.bytes",
+          "max.request.size",
           "transaction.timeout.ms");
 
   /**
@@ -64,7 +44,12 @@ public final class ClientProperties {
    * sequences, so a backslash in these lines is part of the value.
    */
   private static final Pattern LIBRDKAFKA_LOGIN =
-      Pattern.compile("(?m)^[ \\t]*sasl\\.(?:username|password)[ \\t]*=.*");
+      Pattern.compile(
+          "(?m)^[ \\t]*(?:sasl\\.(?:username|password)|(ssl\\.key\\.password))[ \\t]*=.*");
+
+  /** Java clients also have {@code ssl.key.password}, but not these settings. */
+  private static final Pattern LIBRDKAFKA_KEY =
+      Pattern.compile("(?m)^[ \\t]*ssl\\.key\\.(location|pem)");
 
   private ClientProperties() {}
 
@@ -75,11 +60,8 @@ public final class ClientProperties {
   public static Map<String, String> read(Path file) throws IOException {
     Properties properties = new Properties();
     try (InputStream input = Files.newInputStream(file)) {
-      String text =
-          LIBRDKAFKA_LOGIN
-              .matcher(TextInput.read(input, 1, StandardCharsets.ISO_8859_1))
-              .replaceAll(line -> Matcher.quoteReplacement(line.group().replace("\\", "\\\\")));
-      properties.load(new StringReader(text));
+      properties.load(
+          new StringReader(escapeLogins(TextInput.read(input, 1, StandardCharsets.ISO_8859_1))));
     } catch (FileSystemException e) {
       throw e; // The message already names the file.
     } catch (IOException e) {
@@ -94,24 +76,38 @@ public final class ClientProperties {
     return settings;
   }
 
+  private static String escapeLogins(String text) {
+    boolean javaKey = !LIBRDKAFKA_KEY.matcher(text).find();
+    return LIBRDKAFKA_LOGIN
+        .matcher(text)
+        .replaceAll(
+            line ->
+                javaKey && line.group(1) != null
+                    ? "$0"
+                    : Matcher.quoteReplacement(line.group().replace("\\", "\\\\")));
+  }
+
   /**
    * Returns the keys that no Kafka client defines. A malformed key is masked, because it could be
    * part of a secret, such as the second half of a password that was wrapped onto a new line.
    */
   public static List<String> unknownKeys(Set<String> keys) {
     return keys.stream()
-        .filter(key -> !isKnown(key))
+        .filter(key -> !isKnown(key) && LibrdkafkaSettings.remedy(key) == null)
         .map(key -> isSafeToLog(key) ? key : "(malformed key)")
         .sorted()
         .toList();
   }
 
-  /** Returns the producer and consumer settings that Whence overrides or ignores. */
-  public static List<String> unusedKeys(Set<String> keys) {
-    return keys.stream()
-        .filter(key -> IGNORED.contains(key) || (isKnown(key) && !isUsed(key)))
-        .sorted()
-        .toList();
+  /** Removes and returns the keys that only tune an application's own producer or consumer. */
+  public static List<String> removeUnused(Set<String> keys) {
+    List<String> unused =
+        keys.stream()
+            .filter(key -> isKnown(key) ? !isUsed(key) : "".equals(LibrdkafkaSettings.remedy(key)))
+            .sorted()
+            .toList();
+    unused.forEach(keys::remove);
+    return unused;
   }
 
   /** Returns whether a key looks like a setting name, and is therefore unlikely to be a secret. */
@@ -121,7 +117,7 @@ public final class ClientProperties {
 
   private static boolean isUsed(String key) {
     return key.startsWith("config.providers")
-        || AdminClientConfig.configNames().contains(key)
+        || (AdminClientConfig.configNames().contains(key) && !key.equals("retries"))
         || APPLIED_SETTINGS.contains(key);
   }
 

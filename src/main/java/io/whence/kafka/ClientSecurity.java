@@ -44,6 +44,7 @@ public final class ClientSecurity {
     } else {
       warnAboutUnusedKeys(settings, "ssl.", "SSL or SASL_SSL", warnings);
     }
+    librdkafka.checkRemaining();
   }
 
   /** Returns {@code security.protocol} in upper case. */
@@ -52,12 +53,15 @@ public final class ClientSecurity {
   }
 
   /**
-   * Returns advice on the settings missing from an incomplete SASL configuration. The advice is
+   * Returns advice on an incomplete SASL configuration or an encrypted client key. The advice is
    * shown when a client fails to start.
    */
   public static Optional<String> loginAdvice(Map<String, Object> settings) {
     if (!protocol(settings).startsWith("SASL_")) {
-      return Optional.empty();
+      boolean encryptedPem =
+          settings.containsKey("ssl.key.password")
+              && "PEM".equals(settings.get("ssl.keystore.type"));
+      return encryptedPem ? Optional.of(LibrdkafkaSettings.KEY_REMEDY) : Optional.empty();
     }
     if (!settings.containsKey(MECHANISM)) {
       return Optional.of(

@@ -1,25 +1,84 @@
 package io.whence.kafka;
 
+import com.google.common.base.Strings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.security.AlgorithmParameters;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates the security settings of librdkafka clients, such as kcat, into the equivalent Java
  * client settings. If the Java setting is already present, it takes precedence. A key that cannot
- * be translated is left in place, so that it is reported as unknown.
+ * be translated is left in place, so that it is reported.
  */
 record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warnings) {
   private static final String SECURITY = "org.apache.kafka.common.security.";
   static final String PLAIN_MODULE = SECURITY + "plain.PlainLoginModule";
   static final String SCRAM_MODULE = SECURITY + "scram.ScramLoginModule";
   static final String JAAS = "sasl.jaas.config";
+  static final String KEY_REMEDY =
+      "check ssl.key.password, or remove it and convert the key with: openssl pkcs8 -topk8 -nocrypt -in KEY";
   private static final int MAX_PEM_BYTES = 1 << 20;
+  private static final Properties REMEDIES = new Properties();
+
+  static {
+    try (var input = LibrdkafkaSettings.class.getResourceAsStream("librdkafka.properties")) {
+      REMEDIES.load(input);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Returns what to do instead of a setting that only librdkafka has, an empty string if it does
+   * not matter, or null for any other key. kcat allows a prefix on topic settings.
+   */
+  static @Nullable String remedy(String key) {
+    return REMEDIES.getProperty(key, REMEDIES.getProperty(key.replaceFirst("^topic\\.", "")));
+  }
+
+  /** Removes values that mean something else in Java, and reports untranslated settings. */
+  void checkRemaining() {
+    // For these timeouts, 0 means "never" in librdkafka and "immediately" in Java.
+    removeIfMatches("metadata.recovery.rebootstrap.trigger.ms", "0");
+    removeIfMatches("connections.max.idle.ms", "0");
+    if (removeIfMatches("ssl.cipher.suites", "(?!.*\\$\\{)((?!TLS_|SSL_).+|.*:.*)")) {
+      warnings.accept(
+          "ignoring ssl.cipher.suites in OpenSSL's format; list IANA names, such as TLS_AES_256_GCM_SHA384, with commas");
+    }
+    if (removeIfMatches("sasl.kerberos.kinit.cmd", ".*( -|%\\{).*")) {
+      warnings.accept("ignoring sasl.kerberos.kinit.cmd; give only the path of kinit");
+    }
+    for (String key : new TreeSet<>(settings.keySet())) {
+      if (!Strings.isNullOrEmpty(remedy(key))) {
+        warnings.accept("ignoring " + key + "; " + remedy(key));
+      }
+    }
+  }
+
+  private boolean removeIfMatches(String key, String regex) {
+    return value(key).matches(regex) && settings.remove(key) != null;
+  }
+
+  private String value(String key) {
+    return String.valueOf(settings.getOrDefault(key, "")).strip();
+  }
 
   void translateLogin(String mechanism) {
     if (settings.containsKey(JAAS)) {
@@ -48,11 +107,11 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
 
   void translateTls() {
     String hostnameVerificationKey = "ssl.endpoint.identification.algorithm";
-    if (String.valueOf(settings.get(hostnameVerificationKey)).strip().equalsIgnoreCase("none")) {
+    if (value(hostnameVerificationKey).equalsIgnoreCase("none")) {
       settings.put(hostnameVerificationKey, "");
     }
-    Object verifyCertificates = settings.remove("enable.ssl.certificate.verification");
-    if (String.valueOf(verifyCertificates).strip().equalsIgnoreCase("false")) {
+    removeIfMatches("ssl.ca.location", "probe"); // The system's CAs are also Java's default.
+    if (removeSetting("enable.ssl.certificate.verification").matches("(?i)false|f|0")) {
       warnings.accept(
           "enable.ssl.certificate.verification=false is not supported; trust the brokers' CA with"
               + " ssl.ca.location=FILE");
@@ -70,6 +129,36 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
         && hasAny("ssl.key.location", "ssl.key.pem")) {
       translateClientCertificate();
     }
+    // Kafka resolves a reference to a config provider later, and then decrypts the key itself.
+    if (value("ssl.keystore.key").contains("PRIVATE KEY")
+        && !value("ssl.key.password").contains("${")) {
+      decryptKey();
+    }
+  }
+
+  /** Decrypts the client's key, because Kafka on Java 17 cannot read OpenSSL's default, PBES2. */
+  private void decryptKey() {
+    String[] pem = value("ssl.keystore.key").split("-+(BEGIN|END) ENCRYPTED PRIVATE KEY-+", -1);
+    try {
+      if (pem.length > 1) {
+        var key = new EncryptedPrivateKeyInfo(Base64.getMimeDecoder().decode(pem[1]));
+        AlgorithmParameters parameters = key.getAlgParameters();
+        String name = key.getAlgName().equals("PBES2") ? parameters.toString() : key.getAlgName();
+        var password = new PBEKeySpec(value("ssl.key.password").toCharArray());
+        Cipher cipher = Cipher.getInstance(name);
+        cipher.init(
+            Cipher.DECRYPT_MODE,
+            SecretKeyFactory.getInstance(name).generateSecret(password),
+            parameters);
+        String plain = Base64.getEncoder().encodeToString(key.getKeySpec(cipher).getEncoded());
+        settings.put(
+            "ssl.keystore.key",
+            "-----BEGIN PRIVATE KEY-----\n" + plain + "\n-----END PRIVATE KEY-----");
+      }
+      settings.remove("ssl.key.password"); // Kafka rejects a password for a plain key.
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      warnings.accept("cannot decrypt the client's key; " + KEY_REMEDY);
+    }
   }
 
   private void translateClientCertificate() {
@@ -80,7 +169,7 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
     }
     if (!key.get().matches("(?s).*BEGIN (ENCRYPTED )?PRIVATE KEY.*")) {
       warnings.accept(
-          "ignoring the client certificate, because its key is not in PKCS#8 format; convert it"
+          "ignoring ssl.key.location or ssl.key.pem, because the key is not PKCS#8; convert it"
               + " with: openssl pkcs8 -topk8 -nocrypt -in KEY");
       return;
     }
@@ -105,7 +194,8 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
     Optional<String> text = read(location).filter(contents -> contents.contains(marker));
     if (text.isEmpty()) {
       warnings.accept(
-          "ignoring " + prefix + ".location, because " + location + " is not a readable PEM file");
+          "ignoring %s.location, because %s is not a readable PEM file; name one such file"
+              .formatted(prefix, location));
     }
     return text;
   }
@@ -127,7 +217,7 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
   }
 
   private String removeSetting(String key) {
-    return String.valueOf(settings.remove(key)).strip();
+    return Objects.toString(settings.remove(key), "").strip();
   }
 
   private static String quote(String value) {

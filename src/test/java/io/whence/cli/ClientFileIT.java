@@ -97,6 +97,10 @@ class ClientFileIT {
     KeyStore store = KeyStore.getInstance(Path.of(path).toFile(), password.toCharArray());
     writePem("broker.pem", "CERTIFICATE", store.getCertificate("broker").getEncoded());
     writePem("key.pem", "PRIVATE KEY", store.getKey("broker", password.toCharArray()).getEncoded());
+    Command.run(
+        List.of("openssl pkcs8 -topk8 -in key.pem -out locked.pem -passout pass:a\\b".split(" ")),
+        directory,
+        Duration.ofMinutes(1));
   }
 
   private static void writePem(String file, String type, byte[] bytes) throws IOException {
@@ -158,6 +162,9 @@ class ClientFileIT {
           """
           SECURE | security.protocol=sasl_ssl sasl.mechanisms=PLAIN sasl.username=admin sasl.password=admin-secret ssl.ca.location=DIR/broker.pem
           MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/key.pem ssl.endpoint.identification.algorithm=none
+          MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/locked.pem ssl.key.password=a\\b
+          MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/key.pem ssl.key.password=unneeded
+          OPEN | connections.max.idle.ms=0
           """)
   void clientFileInLibrdkafkaFormat_connectsWithoutWarnings(String listener, String lines)
       throws IOException {
@@ -181,6 +188,9 @@ class ClientFileIT {
           LOGIN | security.protocol=SASL_PLAINTEXT sasl.mechanism=PLANE sasl.jaas.config=MODULE~required; | 3 | mechanism PLANE
           LOGIN | security.protocol=SASL_PLAINTEXT sasl.mechanism=plain sasl.username=admin sasl.password=admin-secret | 0 | using PLAIN for plain
           OPEN | group.id=g acks=1 client.rack=a | 0 | settings: acks, group.id
+          OPEN | auto.offset.reset=smallest debug=all topic.acks=1 | 0 | settings: auto.offset.reset, debug, topic.acks
+          MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/locked.pem ssl.key.password=admin-secret | 2 | check ssl.key.password
+          MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/key.pem ssl.cipher.suites=HIGH:!aNULL | 0 | ignoring ssl.cipher.suites
           OPEN | bootstrap.servers=elsewhere.invalid:9092 | 0 | ignoring bootstrap.servers
           """)
   void wrongClientSetting_printsAMessageNamingTheSetting(

@@ -2,6 +2,7 @@ package io.whence.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.kafka.client.ClientFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,69 @@ class ClientSecurityTest {
         .containsEntry("keyTab", "/etc/a b.keytab")
         .containsEntry("principal", "alice@EXAMPLE.ORG");
     assertThat(settings).containsEntry("sasl.kerberos.service.name", "kafka");
+  }
+
+  @Test
+  void everyLibrdkafkaSetting_isAcceptedOrNamedInAMessage() throws IOException {
+    List<String> lines = Files.readAllLines(Path.of("src/test/resources/librdkafka-settings.txt"));
+    for (String line : lines.stream().filter(text -> !text.startsWith("#")).toList()) {
+      List<String> words = List.of(line.split(" "));
+      String key = words.get(0);
+      for (String value : words.subList(1, words.size())) {
+        warnings.clear();
+        Map<String, Object> settings =
+            normalize(
+                "bootstrap.servers=127.0.0.1:1",
+                "security.protocol=sasl_ssl",
+                "sasl.mechanisms=PLAIN",
+                "sasl.username=a",
+                "sasl.password=b",
+                key + "=" + value);
+        ClientProperties.removeUnused(settings.keySet());
+        if (key.startsWith("sasl.mechanism")) {
+          assertThat(ClientSecurity.loginAdvice(settings)).isPresent();
+          continue;
+        }
+        assertThat(ClientProperties.unknownKeys(settings.keySet())).as(line).isEmpty();
+        if (settings.containsKey(key) && !ClientProperties.isKnown(key)) {
+          assertThat(warnings).singleElement().asString().startsWith("ignoring " + key + "; ");
+        }
+        try {
+          ClientFactory.parse(settings);
+        } catch (IllegalArgumentException e) {
+          assertThat(e).hasMessageContainingAll(key, "assertion.claim", "must be no more than");
+        }
+      }
+    }
+  }
+
+  @Test
+  void librdkafkaOidcLogin_getsTheJavaSettingsAsAdvice() throws IOException {
+    Map<String, Object> settings =
+        normalize(
+            "security.protocol=sasl_ssl",
+            "sasl.mechanisms=OAUTHBEARER",
+            "sasl.oauthbearer.method=OIDC",
+            "sasl.oauthbearer.client.id=app",
+            "sasl.oauthbearer.client.secret=a\\b",
+            "sasl.oauthbearer.extensions=logicalCluster=lkc-1,pool=p");
+
+    assertThat(String.join("; ", warnings))
+        .contains("client.credentials.client.secret", "extension_NAME")
+        .doesNotContain("a\\b");
+    assertThat(ClientSecurity.loginAdvice(settings).orElseThrow())
+        .contains("OAuthBearerLoginCallbackHandler");
+  }
+
+  @Test
+  void keyPasswordInAJavaFile_keepsItsEscapes() throws IOException {
+    assertThat(normalize("ssl.key.password=a\\\\b")).containsEntry("ssl.key.password", "a\\b");
+  }
+
+  @Test
+  void timeoutsThatLibrdkafkaDisablesWithZero_getTheirDefaults() throws IOException {
+    assertThat(normalize("connections.max.idle.ms=0", "metadata.recovery.rebootstrap.trigger.ms=0"))
+        .isEmpty();
   }
 
   @Test

@@ -33,11 +33,10 @@ final class CommandSettings {
       warnings.accept(
           ClientFile.OPTION + " has unknown client settings: " + String.join(", ", unknown));
     }
-    List<String> unused = ClientProperties.unusedKeys(clientSettings.keySet());
+    List<String> unused = ClientProperties.removeUnused(clientSettings.keySet());
     if (!unused.isEmpty()) {
       warn.accept("ignoring producer and consumer settings: " + String.join(", ", unused));
     }
-    clientSettings.keySet().removeAll(ClientProperties.IGNORED);
     clientSettings.put("bootstrap.servers", bootstrap.toString());
     // Clients start faster without JMX and telemetry. The DNS timeout is disabled because
     // ConnectionDiagnosis reports unknown hosts.
