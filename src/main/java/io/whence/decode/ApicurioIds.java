@@ -7,7 +7,10 @@ package io.whence.decode;
 enum ApicurioIds {
   /** The registry is not Apicurio, and prefixes have four-byte IDs. */
   NONE,
-  /** Eight-byte IDs are global, as in Apicurio 2. Four-byte IDs are those of its Confluent API. */
+  /**
+   * Eight-byte IDs are global in Apicurio 2, and can be either kind later. Four-byte IDs are those
+   * of its Confluent API.
+   */
   DEFAULT,
   GLOBAL,
   CONTENT

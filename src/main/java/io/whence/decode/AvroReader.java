@@ -2,10 +2,10 @@ package io.whence.decode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.google.common.base.Utf8;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Instant;
@@ -59,7 +59,7 @@ final class AvroReader implements PayloadReader {
   }
 
   @Override
-  public void read(FramedPayload frame, JsonGenerator json, boolean tagUnions) throws IOException {
+  public void read(FramedPayload frame, DocumentWriter json, boolean tagUnions) throws IOException {
     if (frame.isAvroJson()) {
       new JsonPayloadReader().read(frame, json, tagUnions);
       return;
@@ -82,10 +82,13 @@ final class AvroReader implements PayloadReader {
   private final class Conversion {
     private final byte[] data;
     private final BinaryDecoder input;
-    private final JsonGenerator json;
+    private final DocumentWriter json;
     private final boolean tagUnions;
 
-    Conversion(byte[] data, BinaryDecoder input, JsonGenerator json, boolean tagUnions) {
+    /** The enclosing unions whose branch an encoder must infer, which needs valid values. */
+    private int untaggedUnions;
+
+    Conversion(byte[] data, BinaryDecoder input, DocumentWriter json, boolean tagUnions) {
       this.data = data;
       this.input = input;
       this.json = json;
@@ -100,10 +103,7 @@ final class AvroReader implements PayloadReader {
         case LONG -> writeInteger(input.readLong(), schema);
         case FLOAT -> json.writeNumber(input.readFloat());
         case DOUBLE -> json.writeNumber(input.readDouble());
-        case STRING -> {
-          int length = checkedLength(input.readLong());
-          json.writeUTF8String(data, skipText(length), length);
-        }
+        case STRING -> convertString(schema);
         case BYTES -> convertBytes(checkedLength(input.readLong()), schema);
         case FIXED -> convertBytes(checkedLength(schema.getFixedSize()), schema);
         case ENUM -> json.writeString(readIndexAndSelect(schema.getEnumSymbols(), "enum"));
@@ -121,17 +121,31 @@ final class AvroReader implements PayloadReader {
       }
     }
 
+    private void convertString(Schema schema) throws IOException {
+      int length = checkedLength(input.readLong());
+      int offset = skipText(length);
+      if (untaggedUnions > 0
+          && schema.getLogicalType() instanceof LogicalTypes.Uuid
+          && !AvroWriter.UUID.matcher(new String(data, offset, length, UTF_8)).matches()) {
+        json.reportLoss("a UUID in a union is malformed; add --tag-unions");
+      }
+      json.writeUTF8String(data, offset, length);
+    }
+
     private void convertUnion(Schema union) throws IOException {
       Schema branch = readIndexAndSelect(union.getTypes(), "union");
-      if (tagUnions
-          && branch.getType() != Schema.Type.NULL
-          && union.getTypes().size() > (union.isNullable() ? 2 : 1)) {
+      if (branch.getType() == Schema.Type.NULL
+          || union.getTypes().size() == (union.isNullable() ? 2 : 1)) {
+        convertValue(branch);
+      } else if (tagUnions) {
         json.writeStartObject();
         json.writeFieldName(branch.getFullName());
         convertValue(branch);
         json.writeEndObject();
       } else {
+        untaggedUnions++;
         convertValue(branch);
+        untaggedUnions--;
       }
     }
 
@@ -193,7 +207,7 @@ final class AvroReader implements PayloadReader {
       if (text.isEmpty()) {
         json.writeNumber(value);
       } else {
-        json.writeString(text);
+        json.writeTyped(text);
       }
     }
 
@@ -202,7 +216,11 @@ final class AvroReader implements PayloadReader {
       ByteBuffer bytes = ByteBuffer.wrap(data, offset, length);
       LogicalType type = schema.getLogicalType();
       if (type instanceof LogicalTypes.Decimal decimal) {
-        json.writeString(Decimals.format(bytes, decimal.getScale()));
+        String text = Decimals.format(bytes, decimal.getScale());
+        if (untaggedUnions > 0 && new BigDecimal(text).precision() > decimal.getPrecision()) {
+          json.reportLoss("a decimal in a union exceeds its precision; add --tag-unions");
+        }
+        json.writeTyped(text);
       } else if (type instanceof LogicalTypes.Uuid) {
         json.writeString(new UUID(bytes.getLong(), bytes.getLong()).toString());
       } else if (length == DURATION_BYTES && "duration".equals(schema.getProp("logicalType"))) {

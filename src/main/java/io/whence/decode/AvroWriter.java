@@ -28,8 +28,7 @@ import org.apache.avro.io.EncoderFactory;
  */
 final class AvroWriter {
   private static final List<String> DURATION_FIELDS = List.of("months", "days", "milliseconds");
-  private static final Pattern UUID =
-      Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
   private AvroWriter() {}
 

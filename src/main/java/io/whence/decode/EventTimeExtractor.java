@@ -42,7 +42,7 @@ public final class EventTimeExtractor {
     this.topic = topic;
     this.spec = spec;
     // One pointer then addresses a field in every branch of a union.
-    this.decoder = decoder.map(original -> original.withTaggedUnions(false));
+    this.decoder = decoder.map(original -> original.withTaggedUnions(false).allowingLoss());
     pointer = spec.part() == Part.HEADER ? JsonPointer.empty() : JsonPointer.compile(spec.path());
     timeParser = new EventTimeParser(spec.unit(), spec.zone());
   }

@@ -125,7 +125,8 @@ final class FramedPayload {
     if (id < 1 || id > Integer.MAX_VALUE) {
       throw malformed(name);
     }
-    FramedPayload frame = new FramedPayload(new SchemaId.Apicurio(global, (int) id), data, 0);
+    FramedPayload frame =
+        new FramedPayload(new SchemaId.Apicurio(global, (int) id, false), data, 0);
     frame.messageType = text(headers, names.messageType());
     return frame;
   }
@@ -142,7 +143,7 @@ final class FramedPayload {
     SchemaId id =
         ids == ApicurioIds.DEFAULT && !isLong
             ? new SchemaId.Numeric(value)
-            : new SchemaId.Apicurio(ids != ApicurioIds.CONTENT, value);
+            : new SchemaId.Apicurio(ids != ApicurioIds.CONTENT, value, ids == ApicurioIds.DEFAULT);
     return value > 0 ? Optional.of(new FramedPayload(id, data, length)) : Optional.empty();
   }
 
@@ -186,6 +187,13 @@ final class FramedPayload {
     }
     ByteBuffer guid = ByteBuffer.wrap(bytes, 1, GUID_BYTES - 1);
     return Optional.of(new SchemaId.Guid(new UUID(guid.getLong(), guid.getLong())));
+  }
+
+  /** Returns a copy with another reading of its prefix. The message type must be unread. */
+  FramedPayload withSchema(SchemaId id) {
+    FramedPayload copy = new FramedPayload(id, data, offset);
+    copy.json = json;
+    return copy;
   }
 
   /** Returns the schema ID, or null if the data is {@linkplain #unframed unframed}. */

@@ -1,10 +1,10 @@
 package io.whence.decode;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.base.Utf8;
 import java.io.IOException;
 
 /**
@@ -15,7 +15,7 @@ final class JsonPayloadReader implements PayloadReader {
   private static final JsonFactory JSON_FACTORY = new JsonFactory();
 
   @Override
-  public void read(FramedPayload frame, JsonGenerator json, boolean tagUnions) throws IOException {
+  public void read(FramedPayload frame, DocumentWriter json, boolean tagUnions) throws IOException {
     try (JsonParser parser =
         JSON_FACTORY.createParser(frame.data(), frame.payloadOffset(), frame.payloadLength())) {
       do {
@@ -30,6 +30,8 @@ final class JsonPayloadReader implements PayloadReader {
       } while (!parser.getParsingContext().inRoot());
       if (parser.nextToken() != null) {
         throw new IOException("the payload contains more than one JSON document");
+      } else if (!Utf8.isWellFormed(frame.data(), frame.payloadOffset(), frame.payloadLength())) {
+        json.reportLoss("the payload is not valid UTF-8");
       }
     } catch (JsonParseException e) {
       throw new IOException("the payload is not valid JSON", e);

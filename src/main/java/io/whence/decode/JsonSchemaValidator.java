@@ -12,6 +12,9 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.dialect.DefaultDialectRegistry;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.path.NodePath;
 import com.networknt.schema.resource.InputStreamSource;
 import com.networknt.schema.resource.SchemaLoader;
@@ -45,12 +48,27 @@ final class JsonSchemaValidator {
       schema =
           SchemaRegistry.withDefaultDialect(
                   SpecificationVersion.DRAFT_7,
-                  registry -> registry.schemaRegistryConfig(config).schemaLoader(loader))
+                  registry ->
+                      registry
+                          .schemaRegistryConfig(config)
+                          .schemaLoader(loader)
+                          .dialectRegistry(JsonSchemaValidator::dialect))
               .getSchema(SchemaLocation.of(BASE), text, InputFormat.JSON);
       schema.initializeValidators();
     } catch (RuntimeException e) {
       throw new IOException("the schema is invalid: " + Throwables.getRootCause(e).getMessage(), e);
     }
+  }
+
+  /** A {@code $schema} without a version, which some generators write, counts as none. */
+  private static Dialect dialect(String id, SchemaRegistry registry) {
+    if (id.matches("https?://json-schema\\.org/schema#?")) {
+      return Dialects.getDraft7();
+    } else if (id.contains("://json-schema.org/")
+        && SpecificationVersion.fromDialectId(id).isEmpty()) {
+      throw new SchemaException("its $schema " + id + " is not supported; export without --decode");
+    }
+    return new DefaultDialectRegistry().getDialect(id, registry);
   }
 
   /** Finds a reference by its name, which is an absolute IRI or the end of one. */

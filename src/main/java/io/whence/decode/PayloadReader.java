@@ -1,6 +1,5 @@
 package io.whence.decode;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 
 /** Converts the payloads of one schema to JSON. Thread-safe. */
@@ -10,5 +9,5 @@ interface PayloadReader {
    *
    * @param tagUnions whether to name the branch of each Avro union that has several non-null ones
    */
-  void read(FramedPayload frame, JsonGenerator json, boolean tagUnions) throws IOException;
+  void read(FramedPayload frame, DocumentWriter json, boolean tagUnions) throws IOException;
 }

@@ -1,6 +1,5 @@
 package io.whence.decode;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -8,6 +7,8 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -57,47 +58,80 @@ final class ProtobufReader implements PayloadReader {
   }
 
   @Override
-  public void read(FramedPayload frame, JsonGenerator json, boolean tagUnions) throws IOException {
+  public void read(FramedPayload frame, DocumentWriter json, boolean tagUnions) throws IOException {
     Descriptor type = frame.readMessageType(files);
     if (frame.payloadLength() > maxPayloadBytes) {
       throw new IOException(
           "the payload exceeds " + maxPayloadBytes + " bytes; increase the heap (-Xmx)");
     }
-    CodedInputStream input =
-        CodedInputStream.newInstance(frame.data(), frame.payloadOffset(), frame.payloadLength());
-    writeMessage(parse(type, input), json);
+    ByteString payload =
+        UnsafeByteOperations.unsafeWrap(frame.data(), frame.payloadOffset(), frame.payloadLength());
+    writeMessage(parse(type, payload, json), json);
   }
 
-  private static Message parse(Descriptor type, CodedInputStream input) throws IOException {
+  private static Message parse(Descriptor type, ByteString payload, DocumentWriter json)
+      throws IOException {
+    CodedInputStream input = payload.newCodedInput();
     input.enableAliasing(true); // Nested Any messages would otherwise each copy the payload.
     Message message = DynamicMessage.newBuilder(type).mergeFrom(input).buildPartial();
     input.checkLastTagWas(0);
+    checkStrings(type, payload.newCodedInput(), json);
     return message;
   }
 
-  private void writeMessage(Message message, JsonGenerator json) throws IOException {
+  /** Finds the invalid UTF-8 that the parser replaces in proto2. The input must be parsable. */
+  private static void checkStrings(Descriptor type, CodedInputStream input, DocumentWriter json)
+      throws IOException {
+    input.enableAliasing(true);
+    for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+      FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      int wireType = WireFormat.getTagWireType(tag);
+      if (wireType == WireFormat.WIRETYPE_END_GROUP) {
+        return;
+      }
+      boolean known = field != null && field.getLiteType().getWireType() == wireType;
+      switch (known ? field.getType() : FieldDescriptor.Type.BYTES) {
+        case GROUP -> checkStrings(field.getMessageType(), input, json);
+        case MESSAGE ->
+            checkStrings(field.getMessageType(), input.readBytes().newCodedInput(), json);
+        case STRING -> {
+          if (!input.readBytes().isValidUtf8()) {
+            json.reportLoss(field.getFullName() + " is not valid UTF-8");
+          }
+        }
+        default -> input.skipField(tag);
+      }
+    }
+  }
+
+  /** Checks a message whose JSON form has no place for {@code "@unknown"}. */
+  private static void checkAllKnown(Message message, DocumentWriter json) throws IOException {
+    if (message.getUnknownFields().getSerializedSize() > 0) {
+      json.reportLoss(
+          message.getDescriptorForType().getFullName() + " has an unknown field or enum value");
+    }
+  }
+
+  private void writeMessage(Message message, DocumentWriter json) throws IOException {
     Descriptor type = message.getDescriptorForType();
     switch (type.getFullName()) {
       case "google.protobuf.Timestamp" ->
-          json.writeString(
+          json.writeTyped(
               Instant.ofEpochSecond((long) fieldValue(message, 1), (int) fieldValue(message, 2))
                   .toString());
       case "google.protobuf.Duration" -> {
         BigDecimal seconds =
             BigDecimal.valueOf((int) fieldValue(message, 2), 9)
                 .add(BigDecimal.valueOf((long) fieldValue(message, 1)));
-        json.writeString(seconds.stripTrailingZeros().toPlainString() + "s");
+        json.writeTyped(seconds.stripTrailingZeros().toPlainString() + "s");
       }
       case "confluent.type.Decimal" ->
-          json.writeString(
+          json.writeTyped(
               Decimals.format(
                   ((ByteString) fieldValue(message, 1)).asReadOnlyByteBuffer(),
                   (int) fieldValue(message, 3)));
       case "google.protobuf.Any" -> writeAny(message, json);
-      case "google.protobuf.Value" -> {
-        FieldDescriptor kind = message.getOneofFieldDescriptor(type.getOneofs().get(0));
-        writeUnwrapped(message, kind == null ? type.findFieldByNumber(1) : kind, json);
-      }
+      case "google.protobuf.Value" -> writeDynamicValue(message, json);
       case "google.protobuf.Struct", "google.protobuf.ListValue" ->
           writeUnwrapped(message, type.findFieldByNumber(1), json);
       default -> {
@@ -107,8 +141,20 @@ final class ProtobufReader implements PayloadReader {
           json.writeStartObject();
           writeFields(message, json);
           json.writeEndObject();
+          return;
         }
       }
+    }
+    checkAllKnown(message, json);
+  }
+
+  private void writeDynamicValue(Message value, DocumentWriter json) throws IOException {
+    Descriptor type = value.getDescriptorForType();
+    FieldDescriptor kind = value.getOneofFieldDescriptor(type.getOneofs().get(0));
+    writeUnwrapped(value, kind == null ? type.findFieldByNumber(1) : kind, json);
+    if (kind == null
+        || (value.getField(kind) instanceof Double number && !Double.isFinite(number))) {
+      json.reportLoss("a google.protobuf.Value is unset or not finite, so it has no JSON form");
     }
   }
 
@@ -117,7 +163,7 @@ final class ProtobufReader implements PayloadReader {
    * Otherwise, a schema that redefines a wrapper type to contain itself would cause infinite
    * recursion, which the JSON depth limit would not stop because no JSON is written.
    */
-  private void writeUnwrapped(Message message, FieldDescriptor field, JsonGenerator json)
+  private void writeUnwrapped(Message message, FieldDescriptor field, DocumentWriter json)
       throws IOException {
     if (!field.isRepeated()
         && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
@@ -127,7 +173,7 @@ final class ProtobufReader implements PayloadReader {
     writeField(message, field, json);
   }
 
-  private void writeFields(Message message, JsonGenerator json) throws IOException {
+  private void writeFields(Message message, DocumentWriter json) throws IOException {
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (!field.hasPresence() || message.hasField(field)) {
         json.writeFieldName(field.getName());
@@ -139,7 +185,7 @@ final class ProtobufReader implements PayloadReader {
     }
   }
 
-  private void writeAny(Message any, JsonGenerator json) throws IOException {
+  private void writeAny(Message any, DocumentWriter json) throws IOException {
     String url = (String) fieldValue(any, 1);
     ByteString bytes = (ByteString) fieldValue(any, 2);
     Optional<Descriptor> type = files.message(url.substring(url.lastIndexOf('/') + 1));
@@ -149,14 +195,14 @@ final class ProtobufReader implements PayloadReader {
       json.writeBinaryField("@unknown", bytes.toByteArray());
     } else if (type.get().getFullName().startsWith("google.protobuf.")) {
       json.writeFieldName("value");
-      writeMessage(parse(type.get(), bytes.newCodedInput()), json);
+      writeMessage(parse(type.get(), bytes, json), json);
     } else {
-      writeFields(parse(type.get(), bytes.newCodedInput()), json);
+      writeFields(parse(type.get(), bytes, json), json);
     }
     json.writeEndObject();
   }
 
-  private void writeField(Message message, FieldDescriptor field, JsonGenerator json)
+  private void writeField(Message message, FieldDescriptor field, DocumentWriter json)
       throws IOException {
     Object value = message.getField(field);
     if (field.isMapField()) {
@@ -173,10 +219,11 @@ final class ProtobufReader implements PayloadReader {
   }
 
   /** Writes a map field. As in Protobuf, the last entry for a key replaces earlier ones. */
-  private void writeMap(Descriptor entryType, List<?> entries, JsonGenerator json)
+  private void writeMap(Descriptor entryType, List<?> entries, DocumentWriter json)
       throws IOException {
     Map<String, Object> values = new LinkedHashMap<>();
     for (Object entry : entries) {
+      checkAllKnown((Message) entry, json);
       values.put(
           formatScalar(entryType.findFieldByNumber(1), fieldValue((Message) entry, 1)),
           fieldValue((Message) entry, 2));
@@ -189,11 +236,12 @@ final class ProtobufReader implements PayloadReader {
     json.writeEndObject();
   }
 
-  private void writeValue(FieldDescriptor field, Object value, JsonGenerator json)
+  private void writeValue(FieldDescriptor field, Object value, DocumentWriter json)
       throws IOException {
     switch (field.getJavaType()) {
       case INT -> json.writeNumber(formatScalar(field, value));
-      case LONG, STRING -> json.writeString(formatScalar(field, value));
+      case LONG -> json.writeTyped(formatScalar(field, value));
+      case STRING -> json.writeString((String) value);
       case FLOAT -> json.writeNumber((float) value);
       case DOUBLE -> json.writeNumber((double) value);
       case BOOLEAN -> json.writeBoolean((boolean) value);
@@ -202,6 +250,9 @@ final class ProtobufReader implements PayloadReader {
       case ENUM -> {
         EnumValueDescriptor symbol = (EnumValueDescriptor) value;
         if (symbol.getType().getFullName().equals("google.protobuf.NullValue")) {
+          if (symbol.getNumber() != 0) {
+            json.reportLoss("a google.protobuf.NullValue is not 0");
+          }
           json.writeNull();
         } else if (symbol.getIndex() < 0) {
           json.writeNumber(symbol.getNumber()); // The schema does not define this enum value.

@@ -1,17 +1,11 @@
 package io.whence.decode;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamWriteConstraints;
-import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.common.base.Suppliers;
 import io.whence.record.SourceRecord;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,40 +29,32 @@ public final class RecordDecoder {
           null,
           "the schema ID is in an Apicurio header; use that registry, with a URL that ends in"
               + " /apis/ccompat/v7");
-  private static final int MAX_DEPTH = 100;
-  private static final long MAX_JSON_BYTES =
-      Math.max(1 << 20, Math.min(16 << 20, Runtime.getRuntime().maxMemory() >> 5));
-  private static final JsonFactory JSON_FACTORY =
-      JsonFactory.builder()
-          .streamWriteConstraints(
-              StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
-          .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
-          .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
-          .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
-          .build();
 
   private final @Nullable SchemaCache schemas;
   private final ApicurioIds apicurioIds;
   private final @Nullable Supplier<ValueSchema> valueSchema;
   private final boolean tagUnions;
+  private final boolean allowsLoss;
 
   public RecordDecoder(RegistrySettings registry) {
     this(new SchemaCache(new RegistryClient(registry)::get), registry.apicurioIds);
   }
 
   RecordDecoder(@Nullable SchemaCache schemas, ApicurioIds apicurioIds) {
-    this(schemas, apicurioIds, null, false);
+    this(schemas, apicurioIds, null, false, false);
   }
 
   private RecordDecoder(
       @Nullable SchemaCache schemas,
       ApicurioIds apicurioIds,
       @Nullable Supplier<ValueSchema> valueSchema,
-      boolean tagUnions) {
+      boolean tagUnions,
+      boolean allowsLoss) {
     this.schemas = schemas;
     this.apicurioIds = apicurioIds;
     this.valueSchema = valueSchema;
     this.tagUnions = tagUnions;
+    this.allowsLoss = allowsLoss;
   }
 
   /** Returns a decoder that decodes nothing until it is given a {@link ValueSchema}. */
@@ -82,7 +68,7 @@ public final class RecordDecoder {
    */
   public RecordDecoder withBackoff() {
     SchemaCache own = schemas == null ? null : schemas.withBackoff();
-    return new RecordDecoder(own, apicurioIds, valueSchema, tagUnions);
+    return new RecordDecoder(own, apicurioIds, valueSchema, tagUnions, allowsLoss);
   }
 
   /**
@@ -90,12 +76,18 @@ public final class RecordDecoder {
    * supplier runs when the first such value is decoded, so this method is safe on an event loop.
    */
   public RecordDecoder withValueSchema(Supplier<ValueSchema> schema) {
-    return new RecordDecoder(schemas, apicurioIds, Suppliers.memoize(schema::get), tagUnions);
+    return new RecordDecoder(
+        schemas, apicurioIds, Suppliers.memoize(schema::get), tagUnions, allowsLoss);
   }
 
   /** Returns a decoder that does or does not write Avro unions as {@code {"BRANCH": value}}. */
   public RecordDecoder withTaggedUnions(boolean tagged) {
-    return new RecordDecoder(schemas, apicurioIds, valueSchema, tagged);
+    return new RecordDecoder(schemas, apicurioIds, valueSchema, tagged, allowsLoss);
+  }
+
+  /** Returns a decoder that also accepts payloads which JSON can represent only in part. */
+  RecordDecoder allowingLoss() {
+    return new RecordDecoder(schemas, apicurioIds, valueSchema, tagUnions, true);
   }
 
   /** Decodes a key. Returns empty if the key is null or has no schema. */
@@ -196,7 +188,20 @@ public final class RecordDecoder {
         : decoded;
   }
 
+  /** If the ID has two meanings, the payload must fit only one, or read the same with both. */
   private Decoded decode(SchemaCache cache, FramedPayload frame, String subject) {
+    Optional<FramedPayload> alternative = cache.alternative(frame.schema()).map(frame::withSchema);
+    Decoded first = decodeById(cache, frame, subject);
+    Decoded second = alternative.map(other -> decodeById(cache, other, subject)).orElse(first);
+    if (second.json() == null || Arrays.equals(first.json(), second.json())) {
+      return first;
+    }
+    return first.json() == null
+        ? second
+        : failure(frame, new IOException(SchemaCache.AMBIGUOUS_ID));
+  }
+
+  private Decoded decodeById(SchemaCache cache, FramedPayload frame, String subject) {
     SchemaId id = Objects.requireNonNull(frame.schema());
     try {
       return convert(cache.reader(id, subject), frame);
@@ -207,16 +212,7 @@ public final class RecordDecoder {
 
   private Decoded convert(PayloadReader reader, FramedPayload frame) {
     try {
-      BoundedBuffer buffer = new BoundedBuffer(frame.payloadLength());
-      try (JsonGenerator json = JSON_FACTORY.createGenerator(buffer)) {
-        reader.read(frame, json, tagUnions);
-      }
-      return new Decoded(
-          frame.schema(),
-          buffer.bytes.toByteArray(),
-          "",
-          frame.messageType(),
-          frame.payloadOffset());
+      return DocumentWriter.convert(reader, frame, tagUnions, allowsLoss);
     } catch (IOException | RuntimeException e) {
       // Avro and Protobuf report corrupt input with several unchecked exceptions.
       return failure(frame, e);
@@ -234,33 +230,10 @@ public final class RecordDecoder {
     if (failure instanceof EOFException) {
       return "the payload is truncated";
     } else if (failure instanceof StreamConstraintsException) {
-      return "the document is deeper than " + MAX_DEPTH + " levels or has an oversized token";
+      return "the document is deeper than "
+          + DocumentWriter.MAX_DEPTH
+          + " levels or has an oversized token";
     }
     return failure.getMessage() == null ? "the payload is corrupt" : failure.getMessage();
-  }
-
-  /**
-   * Limits the size of the JSON output, because a few bytes of Avro can encode billions of empty
-   * array elements.
-   */
-  private static final class BoundedBuffer extends OutputStream {
-    private final ByteArrayOutputStream bytes;
-
-    BoundedBuffer(int expectedBytes) {
-      bytes = new ByteArrayOutputStream(expectedBytes);
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-      write(new byte[] {(byte) b}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) throws IOException {
-      if ((long) bytes.size() + length > MAX_JSON_BYTES) {
-        throw new IOException("the JSON document exceeds " + MAX_JSON_BYTES + " bytes");
-      }
-      bytes.write(source, offset, length);
-    }
   }
 }

@@ -2,13 +2,10 @@ package io.whence.decode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.primitives.Bytes;
 import com.google.gson.JsonParser;
 import com.google.protobuf.Descriptors.Descriptor;
 import io.whence.record.SourceRecord.Header;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordEncoder {
   private static final int ID_PREFIX_BYTES = 5;
-  private static final JsonFactory JSON_FACTORY = new JsonFactory();
 
   private final SchemaText schema;
   private final Framing framing;
@@ -145,13 +141,13 @@ public final class RecordEncoder {
       return false;
     }
     for (boolean tagUnions : new boolean[] {false, true}) {
-      ByteArrayOutputStream decoded = new ByteArrayOutputStream();
-      try (JsonGenerator json = JSON_FACTORY.createGenerator(decoded)) {
-        reader.read(framing.parse(data), json, tagUnions);
+      byte[] decoded;
+      try {
+        decoded = DocumentWriter.convert(reader, framing.parse(data), tagUnions, true).json();
       } catch (IOException | RuntimeException corrupt) {
         return false;
       }
-      if (document.isSameAs(JsonParser.parseString(decoded.toString(UTF_8)))) {
+      if (document.isSameAs(JsonParser.parseString(new String(decoded, UTF_8)))) {
         return true;
       }
     }

@@ -3,6 +3,7 @@ package io.whence.decode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Ints;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
@@ -29,6 +30,7 @@ import javax.net.ssl.SSLException;
  */
 final class RegistryClient {
   static final int MAX_RESPONSE_BYTES = 4 << 20;
+  static final String APICURIO_INFO = "/system/info";
   private static final int TIMEOUT_MS = 5_000;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int MAX_RETRIES = 3;
@@ -70,6 +72,9 @@ final class RegistryClient {
     List<String> failures = new ArrayList<>();
     for (String url : settings.urls) {
       try {
+        if (path.equals(APICURIO_INFO)) {
+          return Optional.of(getIfServed(url, path).object());
+        }
         return apicurio ? getArtifact(url, path) : getSchema(url, path);
       } catch (IOException | IllegalArgumentException e) {
         failures.add(url + ": " + describe(e));
@@ -85,6 +90,9 @@ final class RegistryClient {
     Response response = requestWithRetries(url + path);
     JsonObject body = response.object();
     if (response.status() == 200 && body.has("schema")) {
+      if (settings.apicurioIds != ApicurioIds.NONE && path.startsWith("/schemas/ids/")) {
+        restoreGroups(url, path.replaceFirst("\\D+(\\d+).*", "$1"), body);
+      }
       return Optional.of(body);
     }
     // The registry reports an unknown subject, version or schema with a five-digit error code. A
@@ -93,6 +101,31 @@ final class RegistryClient {
       return Optional.empty();
     }
     throw unexpected(url, response.status());
+  }
+
+  /**
+   * Replaces a schema's references with those of Apicurio's own API, because its Confluent API
+   * omits their groups. That API uses content IDs, or global IDs in its legacy mode.
+   */
+  private void restoreGroups(String url, String id, JsonObject schema) throws IOException {
+    if (schema.get("references") instanceof JsonArray references && !references.isEmpty()) {
+      for (String kind : List.of("/ids/contentIds/", "/ids/globalIds/")) {
+        if (getIfServed(url, kind + id).body().equals(schema.get("schema").getAsString())
+            && getIfServed(url, kind + id + "/references").json() instanceof JsonArray grouped) {
+          schema.add("references", grouped);
+          return;
+        }
+      }
+    }
+  }
+
+  /** Queries Apicurio's own API, which a proxy may hide. Throws only for a temporary failure. */
+  private Response getIfServed(String url, String path) throws IOException {
+    Response response = requestWithRetries(RegistrySettings.apicurioUrl(url) + path);
+    if (response.status() == TOO_MANY_REQUESTS || response.status() >= 500) {
+      throw new UnexpectedResponseException("HTTP " + response.status() + "; retry later");
+    }
+    return response;
   }
 
   private Optional<JsonObject> getArtifact(String url, String path) throws IOException {

@@ -5,19 +5,27 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.whence.model.KafkaWait;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Caches a bounded number of a registry's schemas. Thread-safe. */
 final class SchemaCache {
   /** How many unknown IDs of one {@link IdRange} are looked up in {@link #FAILURE_LIFETIME}. */
   static final int MAX_UNKNOWN_IDS = 32;
+
+  static final String AMBIGUOUS_ID =
+      "the same content ID is another schema; set apicurio.registry.use-id to globalId or contentId, as the producers do";
 
   private static final Duration FAILURE_LIFETIME = Duration.ofSeconds(10);
 
@@ -28,6 +36,8 @@ final class SchemaCache {
   private static final int ENTRY_WEIGHT = 4 << 10;
 
   private final Function<String, Optional<JsonObject>> registry;
+  private final Cache<String, JsonObject> systemInfo =
+      CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(10)).build();
 
   /**
    * Entries expire because a registry that was rebuilt can assign an existing ID to another schema.
@@ -84,8 +94,37 @@ final class SchemaCache {
   /** Fetches the text of a schema and of all its references, bypassing the cache. */
   SchemaText text(SchemaId id, String subject) throws IOException {
     try (KafkaWait unused = KafkaWait.begin()) {
-      return new SchemaLoader(registry, true).load(id, subject).text();
+      Set<SchemaText> found = new HashSet<>();
+      for (SchemaId each : alternative(id).map(other -> List.of(id, other)).orElse(List.of(id))) {
+        try {
+          found.add(new SchemaLoader(registry, true).load(each, subject).text());
+        } catch (SchemaLoader.UnknownIdException e) {
+          // Reported below, unless the other ID exists.
+        }
+      }
+      if (found.size() > 1) {
+        throw new IOException(AMBIGUOUS_ID);
+      }
+      return found.stream().findAny().orElseThrow(SchemaLoader.UnknownIdException::new);
     }
+  }
+
+  /** Returns the content ID that an assumed global ID may be: Apicurio 3 changed the default. */
+  Optional<SchemaId> alternative(@Nullable SchemaId id) {
+    return id instanceof SchemaId.Apicurio global && global.assumed() && !isApicurio2()
+        ? Optional.of(new SchemaId.Apicurio(false, global.value(), false))
+        : Optional.empty();
+  }
+
+  private boolean isApicurio2() {
+    JsonObject info = systemInfo.getIfPresent(RegistryClient.APICURIO_INFO);
+    if (info == null) {
+      try (KafkaWait unused = KafkaWait.begin()) {
+        info = registry.apply(RegistryClient.APICURIO_INFO).orElseGet(JsonObject::new);
+        systemInfo.put(RegistryClient.APICURIO_INFO, info);
+      }
+    }
+    return info.get("version") instanceof JsonPrimitive text && text.getAsString().startsWith("2.");
   }
 
   /**

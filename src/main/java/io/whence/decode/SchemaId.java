@@ -20,8 +20,12 @@ public sealed interface SchemaId {
     }
   }
 
-  /** A global ID or a content ID of Apicurio Registry, which numbers the two independently. */
-  record Apicurio(boolean global, int value) implements SchemaId {
+  /**
+   * A global ID or a content ID of Apicurio Registry, which numbers the two independently.
+   *
+   * @param assumed whether neither the record nor a setting indicates which of them it is
+   */
+  record Apicurio(boolean global, int value, boolean assumed) implements SchemaId {
     @Override
     public String path() {
       return (global ? "/ids/globalIds/" : "/ids/contentIds/") + value;

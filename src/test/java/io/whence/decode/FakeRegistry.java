@@ -62,6 +62,7 @@ public final class FakeRegistry implements AutoCloseable {
   final AtomicInteger throttledRequests = new AtomicInteger();
 
   volatile String retryAfter = "0";
+  volatile String apicurioVersion = "2.6.5.Final";
 
   /** The paths that get HTTP 500. */
   final Set<String> brokenPaths = ConcurrentHashMap.newKeySet();
@@ -218,6 +219,9 @@ public final class FakeRegistry implements AutoCloseable {
   }
 
   private Response apicurioApi(String path) {
+    if (path.equals("/system/info")) {
+      return new Response(200, "{\"version\":\"" + apicurioVersion + "\"}");
+    }
     JsonObject schema = schemas.get(path.replaceFirst("/references$", ""));
     if (schema == null) {
       return new Response(404, "{\"error_code\":404,\"name\":\"ArtifactNotFoundException\"}");

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import com.google.gson.JsonParser;
@@ -20,7 +17,6 @@ import io.whence.decode.RecordEncoder.Framing;
 import io.whence.decode.RegistryFixtures.Sample;
 import io.whence.record.SourceRecord.Header;
 import io.whence.testkit.Seeds;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -276,6 +272,37 @@ class RecordEncoderTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "http://json-schema.org/schema#",
+    "https://json-schema.org/schema",
+    "http://json-schema.org/draft-04/schema",
+    "https://json-schema.org/draft-07/schema",
+    "http://json-schema.org/draft/2020-12/schema#"
+  })
+  void jsonSchemaOfAnyDialectSpelling_validates(String dialect) throws IOException {
+    SchemaText schema =
+        new SchemaText("JSON", "{\"$schema\":\"" + dialect + "\",\"type\":\"object\"}", Map.of());
+    assertThat(encode(schema, ID, "{}")).isEqualTo("7b7d");
+    assertThatThrownBy(() -> encode(schema, ID, "1")).hasMessageContaining("object expected");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          [{"type":"bytes","logicalType":"decimal","precision":1},"string"] | 00027f
+          [{"type":"string","logicalType":"uuid"},"bytes"] | 000861626364
+          """)
+  void invalidLogicalValueThatFitsAnotherBranch_isDecodedOnlyWithTags(String type, String hex)
+      throws IOException {
+    byte[] data = Bytes.concat(ID, HexFormat.of().parseHex(hex));
+    assertThatThrownBy(() -> decode(avro(type), data, value(ID), false))
+        .hasMessageContaining("--tag-unions");
+    assertThat(decode(avro(type), data, value(ID), true)).startsWith("{");
+  }
+
   @Test
   void jsonSchemaThatOnlyRefersToItself_isRejected() {
     SchemaText schema = new SchemaText("JSON", "{\"$ref\":\"#\"}", Map.of());
@@ -350,17 +377,9 @@ class RecordEncoderTest {
 
   private static String decode(SchemaText schema, byte[] data, Framing framing, boolean tagUnions)
       throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator json =
-        JsonFactory.builder()
-            .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
-            .build()
-            .createGenerator(bytes)) {
-      FramedPayload frame =
-          FramedPayload.of(data, framing.headers(), framing.isKey(), ApicurioIds.NONE)
-              .orElseThrow();
-      schema.reader().read(frame, json, tagUnions);
-    }
-    return bytes.toString(UTF_8);
+    FramedPayload frame =
+        FramedPayload.of(data, framing.headers(), framing.isKey(), ApicurioIds.NONE).orElseThrow();
+    return new String(
+        DocumentWriter.convert(schema.reader(), frame, tagUnions, false).json(), UTF_8);
   }
 }

@@ -216,6 +216,57 @@ class RegistryProfilesTest {
   }
 
   @Test
+  void eightByteIdInApicurio3_isDecodedOnlyIfItHasOneReading() throws IOException {
+    startApicurio();
+    registry.apicurioVersion = "3.0.6";
+    registry.register("/ids/contentIds/101", schema("AVRO", PAYMENT));
+    registry.register("/ids/contentIds/102", schema("AVRO", PAYMENT));
+    registry.register("/ids/globalIds/102", schema("AVRO", "\"int\""));
+    registry.register("/ids/contentIds/103", schema("AVRO", PAYMENT));
+    registry.register("/ids/globalIds/103", schema("AVRO", PAYMENT));
+    registry.register("/ids/globalIds/104", schema("AVRO", PAYMENT));
+
+    assertThat(decode("t", LONG_ID_100 + PAYLOAD)).contains("apicurio.registry.use-id");
+    for (int id = 101; id <= 104; id++) {
+      assertThat(decode("t", "%018x".formatted(id) + PAYLOAD)).isEqualTo(AS_PAYMENT);
+    }
+    assertThatThrownBy(() -> schemaForEncoding(102)).hasMessageContaining("use-id");
+    assertThat(List.of(schemaForEncoding(101), schemaForEncoding(103), schemaForEncoding(104)))
+        .containsOnly(PAYMENT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"contentIds", "globalIds"})
+  void apicurioReferenceOutsideTheDefaultGroup_isLoadedFromItsGroup(String ids) throws IOException {
+    startApicurio();
+    String text = record("O", "p", "\"Payment\"");
+    JsonObject reference =
+        JsonParser.parseString("{'name':'p','artifactId':'p','version':'1','groupId':'shop'}")
+            .getAsJsonObject();
+    registry.register("/schemas/ids/100", schema("AVRO", text, subject("p")));
+    registry.register("/ids/" + ids + "/100", schema("AVRO", text, reference));
+    registry.register("/groups/shop/artifacts/p/versions/1", schema("AVRO", PAYMENT));
+    registry.register("/subjects/p/versions/1", schema("AVRO", USER.replace("User", "Payment")));
+
+    assertThat(decode("t", ID_100 + PAYLOAD)).isEqualTo("{\"p\":" + AS_PAYMENT + "}");
+  }
+
+  @Test
+  void proto2StringInLatin1_failsToDecodeButKeepsItsEventTime() throws IOException {
+    start(Profile.CONFLUENT);
+    registry.register(
+        "/schemas/ids/100",
+        schema("PROTOBUF", "message A { optional string s = 1; optional int32 t = 2; }"));
+    String value = ID_100 + "00" + "0a04636166e9" + "102a";
+    var times =
+        new EventTimeExtractor("t", EventTimeSpec.parse("value:/t,unit=s"), Optional.of(decoder));
+
+    assertThat(decode("t", value)).endsWith("A.s is not valid UTF-8");
+    assertThat(decode("t", ID_100 + "00" + "0a03efbfbd")).isEqualTo("{\"s\":\"\ufffd\"}");
+    assertThat(times.extract(null, hex(value), List.of())).isEqualTo(new EventTime.Found(42_000));
+  }
+
+  @Test
   void framingThatTheRegistryCannotServe_isNamedInTheError() throws IOException {
     start(Profile.CONFLUENT);
     Header global = new Header("apicurio.value.globalId", Longs.toByteArray(100));
@@ -274,5 +325,14 @@ class RegistryProfilesTest {
     }
     return "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[%s]}"
         .formatted(name, fields.substring(1));
+  }
+
+  private String schemaForEncoding(int id) throws IOException {
+    return decoder
+        .schema(
+            decoder.schemaId(hex("%018x".formatted(id)), List.of(), false).orElseThrow(),
+            "t",
+            false)
+        .text();
   }
 }

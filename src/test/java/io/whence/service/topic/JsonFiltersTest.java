@@ -3,11 +3,17 @@ package io.whence.service.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.decode.Decoded;
+import io.whence.decode.RecordDecoder;
+import io.whence.decode.ValueSchema;
 import io.whence.service.topic.FieldMatcher.Result;
 import io.whence.testkit.Seeds;
 import io.whence.v1.FieldFilter;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -49,6 +55,59 @@ class JsonFiltersTest {
           """)
   void contains_ignoresOnlyTheSpacingAndEscapesOfJson(String value, String text, boolean found) {
     assertThat(contains(value, text)).isEqualTo(found);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /amount | 20                        | EQUAL
+          /amount | "20.0"                    | EQUAL
+          /amount | 20.001                    | DIFFERENT
+          /amount | twenty                    | DIFFERENT
+          /text   | 20                        | DIFFERENT
+          /at     | 1970-01-01T00:00:00.000Z  | EQUAL
+          /at     | 1970-01-01 01:00+01:00    | EQUAL
+          /at     | 1970-01-01T00:00:00.001Z  | DIFFERENT
+          /at     | 1970-01-01T00:00:00       | DIFFERENT
+          /local  | 1970-01-01T00:00:00.000   | EQUAL
+          /times  | ["00:00","00:00:00.0010"] | EQUAL
+          """)
+  void whereOnAvro_comparesLogicalTypesByValue(String pointer, String value, Result expected)
+      throws IOException {
+    String schema =
+        """
+        {"type":"record","name":"R","fields":[{"name":"padding","type":"string"},
+         {"name":"amount","type":{"type":"bytes","logicalType":"decimal","precision":9,"scale":2}},
+         {"name":"text","type":"string"},
+         {"name":"at","type":{"type":"long","logicalType":"timestamp-millis"}},
+         {"name":"local","type":{"type":"long","logicalType":"local-timestamp-micros"}},
+         {"name":"times","type":{"type":"array","items":{"type":"int","logicalType":"time-millis"}}}]}
+        """;
+    // The padding exceeds the generator's buffer.
+    String payload =
+        "808002" + "c3a9".repeat(8192) + "0407d0" + "0a32302e3030" + "0000" + "04000200";
+    assertThat(testDecoded(schema, payload, matcher(pointer, value))).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/id, 42.0", "/amount, 20", "/at, 1970-01-01T00:00:01.000Z", "/span, 1.000s"})
+  void whereOnProtobuf_comparesNumbersAndTimesByValue(String pointer, String value)
+      throws IOException {
+    String schema =
+        """
+        syntax = "proto3"; import "confluent/type/decimal.proto";
+        import "google/protobuf/timestamp.proto"; import "google/protobuf/duration.proto";
+        message M { int64 id = 1; confluent.type.Decimal amount = 2;
+          google.protobuf.Timestamp at = 3; google.protobuf.Duration span = 4; }
+        """;
+    assertThat(
+            testDecoded(
+                schema,
+                "082a" + "12060a0207d01802" + "1a020801" + "22020801",
+                matcher(pointer, value)))
+        .isEqualTo(Result.EQUAL);
   }
 
   @Test
@@ -141,5 +200,18 @@ class JsonFiltersTest {
 
   private static FieldMatcher matcher(String pointer, String value) {
     return new FieldMatcher(FieldFilter.newBuilder().setPointer(pointer).setValue(value).build());
+  }
+
+  private static Result testDecoded(String text, String hex, FieldMatcher matcher)
+      throws IOException {
+    ValueSchema schema = ValueSchema.parse(text, Map.of(), "");
+    Decoded value =
+        RecordDecoder.withoutRegistry()
+            .withValueSchema(() -> schema)
+            .decodeValue("t", HexFormat.of().parseHex(hex), List.of())
+            .orElseThrow();
+    return FieldMatcher.testAll(List.of(matcher), value.json(), value.typedStrings())
+        .orElseThrow()
+        .get(0);
   }
 }
