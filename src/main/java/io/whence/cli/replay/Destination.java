@@ -55,6 +55,7 @@ final class Destination implements AutoCloseable {
   private KeyPlacement placement;
   private @Nullable KeySample sample;
   private boolean warnedOfMisplacedKey;
+  private boolean warnedOfKeySchema;
   private long retentionMs;
   private boolean warnedOfMissingTimestamp;
 
@@ -233,6 +234,11 @@ final class Destination implements AutoCloseable {
    * without a key is assigned by its original partition number.
    */
   int partition(ReplayRecord copy) {
+    if (!warnedOfKeySchema && copy.data().hasKey() && (sample != null || compacted)) {
+      Optional<String> mismatch = sample().schemaMismatch(copy);
+      mismatch.ifPresent(this::warn);
+      warnedOfKeySchema = mismatch.isPresent();
+    }
     int count = topic.getPartitionCount();
     if (partitionsByKey()) {
       return copy.data().hasKey()

@@ -8,11 +8,15 @@ import io.whence.v1.PartitionDescription;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ReadResponse;
+import io.whence.v1.RecordHeader;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -36,6 +40,8 @@ final class KeySample {
   private final int partitionCount;
   private final Map<ByteString, Set<Integer>> partitionsByKey = new HashMap<>();
   private final Map<String, Boolean> allFramed = new HashMap<>();
+  private final Set<Integer> keySchemaIds = new TreeSet<>();
+  private final Set<Integer> keySizes = new HashSet<>();
   private int reads;
   private int ownRecords;
   private long bytes;
@@ -114,6 +120,8 @@ final class KeySample {
     ByteString key = record.getKey();
     if (!key.isEmpty()) {
       partitionsByKey.computeIfAbsent(key, unused -> new HashSet<>()).add(partition);
+      keySchemaIds.add(prefixId(key, record.getHeadersList()));
+      keySizes.add(key.size());
     }
   }
 
@@ -127,6 +135,44 @@ final class KeySample {
   /** Returns whether every sampled "key" or "value" seems to have a schema ID, and there is one. */
   boolean hasSchemas(String name) {
     return allFramed.getOrDefault(name, false);
+  }
+
+  /** Returns the four-byte or eight-byte schema ID that a key seems to start with, or 0. */
+  private static int prefixId(ByteString key, List<RecordHeader> headers) {
+    if (key.size() < 5 || key.byteAt(0) != 0 || FramingFields.hasSchemaHeader("key", headers)) {
+      return 0;
+    }
+    ByteBuffer id = key.substring(1).asReadOnlyByteBuffer();
+    int first = id.getInt();
+    return Math.max(0, first == 0 && id.remaining() >= Integer.BYTES ? id.getInt() : first);
+  }
+
+  /**
+   * Returns a warning if no sampled key has the schema ID prefix of a copy's key. Kafka hashes and
+   * compacts that prefix as part of the key.
+   */
+  Optional<String> schemaMismatch(ReplayRecord copy) {
+    ByteString key = copy.data().getKey();
+    int id = prefixId(key, copy.data().getHeadersList());
+    if (key.isEmpty() || keySchemaIds.isEmpty() || keySchemaIds.contains(id)) {
+      return Optional.empty();
+    }
+    // Binary longs and UUIDs can start like a schema ID, but rarely all like the same one.
+    boolean fixedSize =
+        (key.size() == 8 || key.size() == 16) && keySizes.equals(Set.of(key.size()));
+    if (fixedSize && (id == 0 || keySchemaIds.size() > 1 || keySchemaIds.contains(0))) {
+      return Optional.empty();
+    }
+    List<String> sampled = keySchemaIds.stream().limit(3).map(KeySample::describeId).toList();
+    return Optional.of(
+        ("has keys that start with %s, but the key of %s starts with %s; Kafka partitions and"
+                + " compacts them as different keys, so export with --decode, give the keys the"
+                + " destination's format and keySchemaId, and replay that file")
+            .formatted(String.join(" or ", sampled), copy.location(), describeId(id)));
+  }
+
+  private static String describeId(int id) {
+    return id == 0 ? "no schema ID" : "schema ID " + id;
   }
 
   /** Returns the number of distinct keys. */

@@ -121,6 +121,10 @@ final class ReplayFile {
     }
     if (fields.value.json == null) {
       throw invalid(line, "\"value\" is missing; write null for a tombstone");
+    } else if (fields.key.json == null
+        && (fields.key.hasSchemaId() || fields.key.original != null)) {
+      throw invalid(
+          line, "\"key\" is missing; restore it, or also remove its schema ID and keyBytes");
     }
     if (fields.timeMs != null) {
       if (fields.data.hasTimestampMs() && fields.data.getTimestampMs() != fields.timeMs) {
@@ -256,7 +260,8 @@ final class ReplayFile {
       case VALUE_STRING -> new JsonPrimitive(text(field));
       case VALUE_TRUE, VALUE_FALSE -> new JsonPrimitive(parser.getBooleanValue());
       case VALUE_NULL -> JsonNull.INSTANCE;
-      default -> com.google.gson.JsonParser.parseString(parser.getText());
+      // Gson's parser would take some integers above 2^64 for strings.
+      default -> new JsonPrimitive(new JsonPrimitive(parser.getText()).getAsNumber());
     };
   }
 

@@ -27,7 +27,7 @@ final class ValueFormCheck {
   /** The location of the first record of each original topic and form. */
   private final Table<String, ValueForm, String> first = HashBasedTable.create();
 
-  /** The destination is sampled only if the file has a document. */
+  /** The destination is sampled only if the file has a document or a text key. */
   ValueFormCheck(Supplier<KeySample> destination) {
     this.destination = destination;
   }
@@ -53,15 +53,18 @@ final class ValueFormCheck {
                 + ": the value can be a document or a notation for bytes; give a document as a string with jq's tojson, and bytes as base64");
       }
     }
+  }
+
+  /** Checks a key that the file does not give as base64, whatever the record's value is. */
+  void checkKey(ReplayRecord record) {
     RecordData data = record.data();
-    if (form == ValueForm.SCHEMA_DOCUMENT
-        && data.getKey().isValidUtf8()
+    if (data.getKey().isValidUtf8()
         && !data.getKey().isEmpty()
         && !FramingFields.isFramed("key", data.getKey(), data.getHeadersList())
         && destination.get().hasSchemas("key")) {
       throw rejection(
           record.location()
-              + ": the key has no schema ID, unlike those in the destination; keep keySchemaId and keyBytes");
+              + ": the key has no schema ID, unlike those in the destination; keep keySchemaId and keyBytes, or write a plain key on purpose as {\"base64\":\"...\"}");
     }
   }
 

@@ -184,6 +184,46 @@ class RepairIT {
   }
 
   @Test
+  void keysWithAnotherSchemaId_areReportedAndCanBeRepaired() throws IOException {
+    registry.registerAvro(111, "\"string\"");
+    registry.registerAvro(113, "\"string\"");
+    cluster.create("keyed", 6, Map.of());
+    cluster.create("keyed-dlq", 1, Map.of());
+    List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
+    for (int i = 10; i < 40; i++) {
+      records.add(new ProducerRecord<>("keyed", framed("000000006f06", "k" + i), new byte[1]));
+      records.add(new ProducerRecord<>("keyed-dlq", framed("000000007106", "k" + i), null));
+    }
+    cluster.send(records);
+    String byKey = " --partition-by key" + served();
+    String export = CliRun.of("export keyed-dlq --decode" + served()).out();
+
+    CliRun.of("replay keyed-dlq --to-topic keyed" + byKey)
+        .assertFailed(0, "schema ID 111", "schema ID 113");
+    CliRun.of(
+            replay("{\"key\":\"k10\",\"value\":null}", "keyed")
+                .replace(" --partition-by number", byKey))
+        .assertFailed(2, "the key has no schema ID");
+    CliRun repaired =
+        CliRun.of(
+            replay(export.replace("Id\":113", "Id\":111"), "keyed")
+                .replace(" --partition-by number", byKey));
+
+    assertThat(repaired.err()).doesNotContain("schema ID");
+    var copies = cluster.read("keyed");
+    assertThat(copies).hasSize(60);
+    assertThat(
+            copies.stream()
+                .map(copy -> copy.partition() + new String(copy.key(), UTF_8))
+                .distinct())
+        .hasSize(30);
+    CliRun.of(
+            replay("{\"key\":{\"base64\":\"azEw\"},\"value\":null}", "keyed")
+                .replace(" --partition-by number", byKey))
+        .assertFailed(0, "starts with no schema ID");
+  }
+
+  @Test
   void serverlessReplayWithoutARegistry_namesTheOption() throws IOException {
     String export = CliRun.of("export dead --decode" + direct()).out();
     CliRun.of(replay(export, newTopic()) + " --bootstrap-server " + cluster.address())

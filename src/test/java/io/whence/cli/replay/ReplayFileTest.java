@@ -5,14 +5,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.whence.cli.output.BadInputException;
+import io.whence.decode.Decoded;
+import io.whence.decode.FakeRegistry;
+import io.whence.decode.RecordDecoder;
+import io.whence.decode.RegistrySettings;
+import io.whence.testkit.Seeds;
+import io.whence.v1.GetSchemaResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,6 +117,52 @@ class ReplayFileTest {
   }
 
   @Test
+  void keySchemaWithoutAKey_isRejected() {
+    assertThatThrownBy(() -> parse("{\"keySchemaId\":1,\"value\":null}".getBytes(UTF_8)))
+        .hasMessageContaining("\"key\" is missing");
+  }
+
+  @Test
+  void randomJsonSchemaDocument_keepsItsContentOrFails() throws IOException {
+    Random random = Seeds.random();
+    ObjectMapper oracle =
+        new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+    var schema =
+        GetSchemaResponse.newBuilder().setSchemaId(100).setType("JSON").setText("{}").build();
+    ReplayEncoder encoder = new ReplayEncoder(request -> schema, true);
+    int copied = 0;
+    try (FakeRegistry registry = new FakeRegistry()) {
+      registry.register("/schemas/ids/100", FakeRegistry.schema("JSON", "{}"));
+      var decoder =
+          new RecordDecoder(
+              RegistrySettings.of(Optional.of(registry.url()), Map.of()).orElseThrow());
+      for (int i = 0; i < 2_000; i++) {
+        String json = randomJson(random, 2);
+        Decoded decoded =
+            decoder.decodeValue("t", ("\0\0\0\0d" + json).getBytes(UTF_8), List.of()).orElseThrow();
+        if (decoded.json() == null) {
+          assertThat(json).containsAnyOf("\\ud83d", "\\ude00");
+          continue;
+        }
+        String line = "{\"valueSchemaId\":100,\"value\":" + new String(decoded.json(), UTF_8) + "}";
+        try {
+          ReplayRecord copy =
+              new ReplayFile("f", new ByteArrayInputStream(line.getBytes(UTF_8)), encoder)
+                  .next()
+                  .orElseThrow();
+          assertThat(oracle.readTree(copy.data().getValue().substring(5).toStringUtf8()))
+              .as(json)
+              .isEqualTo(oracle.readTree(json));
+          copied++;
+        } catch (BadInputException e) {
+          assertThat(e.getMessage()).as(json).containsAnyOf("surrogate", "Duplicate field");
+        }
+      }
+    }
+    assertThat(copied).isGreaterThan(1_000);
+  }
+
+  @Test
   void valueThatFailedToDecode_keepsItsBytes() throws IOException {
     String line = "{\"value\":{\"base64\":\"AAAAAAn/\"},\"valueSchemaId\":9,\"valueError\":\"x\"}";
     assertThat(parse(line.getBytes(UTF_8)).get(0).data().getValue())
@@ -127,5 +184,43 @@ class ReplayFileTest {
       copies.add(copy.get());
     }
     return copies;
+  }
+
+  private static String randomJson(Random random, int depth) {
+    List<String> scalars =
+        List.of(
+            "null",
+            "true",
+            "-0",
+            "-0.0",
+            "1.10",
+            "1E+400",
+            "1e-400",
+            "[]",
+            "{}",
+            "{\"base64\":\"AA==\"}");
+    return switch (random.nextInt(depth == 0 ? 4 : 6)) {
+      case 0 -> scalars.get(random.nextInt(scalars.size()));
+      case 1 -> random.nextLong(1, Long.MAX_VALUE) + "0".repeat(random.nextInt(80));
+      case 2 -> random.nextLong() + "." + random.nextLong(Long.MAX_VALUE);
+      case 3 -> randomString(random);
+      case 4 -> "[" + randomJson(random, depth - 1) + " , " + randomJson(random, depth - 1) + "]";
+      default ->
+          "{%s: %s,\n%s: %s}"
+              .formatted(
+                  randomString(random),
+                  randomJson(random, depth - 1),
+                  randomString(random),
+                  randomJson(random, depth - 1));
+    };
+  }
+
+  private static String randomString(Random random) {
+    String[] parts =
+        "a é 😀 < \\n \\\" \\\\ \\/ \\u0000 \\u00fc \\u2028 \\ud83d \\ude00".split(" ", -1);
+    return random
+        .ints(random.nextInt(3), 0, parts.length)
+        .mapToObj(i -> parts[i])
+        .collect(Collectors.joining("", "\"", "\""));
   }
 }

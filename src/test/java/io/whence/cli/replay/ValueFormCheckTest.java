@@ -1,5 +1,6 @@
 package io.whence.cli.replay;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,8 @@ import io.whence.v1.ReadResponse;
 import io.whence.v1.RecordData;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ValueFormCheckTest {
   private static final ByteString FRAMED = ByteString.fromHex("000000000702");
@@ -40,15 +43,36 @@ class ValueFormCheckTest {
 
   @Test
   void keyThatLostItsSchemaId_isRejectedOnlyIfTheDestinationsKeysHaveOne() {
-    assertThatThrownBy(
-            () -> into(FRAMED, FRAMED).add(line(1, TEXT), "dlq", ValueForm.SCHEMA_DOCUMENT))
+    assertThatThrownBy(() -> into(FRAMED, FRAMED).checkKey(line(1, TEXT)))
         .hasMessageContaining("the key has no schema ID");
     assertThatCode(
             () -> {
-              into(TEXT, FRAMED).add(line(1, TEXT), "dlq", ValueForm.SCHEMA_DOCUMENT);
-              into(FRAMED, FRAMED).add(line(1, FRAMED), "dlq", ValueForm.SCHEMA_DOCUMENT);
+              into(TEXT, FRAMED).checkKey(line(1, TEXT));
+              into(FRAMED, FRAMED).checkKey(line(1, FRAMED));
             })
         .doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "000000000102, 000000000104, false",
+    "000000000102, 000000000302, true",
+    "0000000001046b31, 0000000003046b31, true",
+    "00000000000000000102, 00000000000000000302, true",
+    "000000000102, 6b31, true",
+    "6b31, 000000000102, true",
+    "6b31, 6b32, false",
+    "000000000102, '', false",
+    "000000000000002a, 0000000001312d00, false",
+    "b7b4a7f09c964e4aa687fb5de9ef0c63, 0034a7f09c964e4aa687fb5de9ef0c63, false"
+  })
+  void key_isReportedOnlyIfItsSchemaIdDiffersFromTheSample(
+      String sampled, String key, boolean differs) {
+    assertThat(
+            sample(ByteString.fromHex(sampled), TEXT)
+                .schemaMismatch(line(1, ByteString.fromHex(key)))
+                .isPresent())
+        .isEqualTo(differs);
   }
 
   @Test
@@ -61,10 +85,14 @@ class ValueFormCheckTest {
   }
 
   private static ValueFormCheck into(ByteString key, ByteString value) {
+    return new ValueFormCheck(() -> sample(key, value));
+  }
+
+  private static KeySample sample(ByteString key, ByteString value) {
     var partition = PartitionDescription.newBuilder().setHighWatermark(1).build();
     var records =
         ReadResponse.newBuilder().addRecords(ReadRecord.newBuilder().setKey(key).setValue(value));
-    return new ValueFormCheck(() -> KeySample.take(List.of(partition), request -> records.build()));
+    return KeySample.take(List.of(partition), request -> records.build());
   }
 
   private static ReplayRecord line(int number, ByteString key) {
