@@ -55,7 +55,7 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
 
   /** Removes values that mean something else in Java, and reports untranslated settings. */
   void checkRemaining() {
-    // For these timeouts, 0 means "never" in librdkafka and "immediately" in Java.
+    // librdkafka accepts 0 for these timeouts, but Java would keep closing its connections.
     removeIfMatches("metadata.recovery.rebootstrap.trigger.ms", "0");
     removeIfMatches("connections.max.idle.ms", "0");
     if (removeIfMatches("ssl.cipher.suites", "(?!.*\\$\\{)((?!TLS_|SSL_).+|.*:.*)")) {

@@ -114,7 +114,7 @@ class ClientSecurityTest {
   }
 
   @Test
-  void timeoutsThatLibrdkafkaDisablesWithZero_getTheirDefaults() throws IOException {
+  void connectionTimeoutsOfZero_getTheirDefaults() throws IOException {
     assertThat(normalize("connections.max.idle.ms=0", "metadata.recovery.rebootstrap.trigger.ms=0"))
         .isEmpty();
   }
