@@ -116,9 +116,6 @@ final class FileInput implements ReplayInput {
       }
       partitions.add(Map.entry(file.topic(), record.get().partition()));
       forms.add(record.get(), file.topic(), encoder.lastValueForm());
-      if (!encoder.lastKeyWasBase64()) {
-        forms.checkKey(record.get());
-      }
       destination.check(record.get());
     }
     if (count == 0) {

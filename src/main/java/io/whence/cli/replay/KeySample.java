@@ -137,6 +137,10 @@ final class KeySample {
     return allFramed.getOrDefault(name, false);
   }
 
+  boolean hasKeyPrefixes() {
+    return !keySchemaIds.isEmpty() && !keySchemaIds.contains(0);
+  }
+
   /** Returns the four-byte or eight-byte schema ID that a key seems to start with, or 0. */
   private static int prefixId(ByteString key, List<RecordHeader> headers) {
     if (key.size() < 5 || key.byteAt(0) != 0 || FramingFields.hasSchemaHeader("key", headers)) {
@@ -154,13 +158,12 @@ final class KeySample {
   Optional<String> schemaMismatch(ReplayRecord copy) {
     ByteString key = copy.data().getKey();
     int id = prefixId(key, copy.data().getHeadersList());
-    if (key.isEmpty() || keySchemaIds.isEmpty() || keySchemaIds.contains(id)) {
-      return Optional.empty();
-    }
     // Binary longs and UUIDs can start like a schema ID, but rarely all like the same one.
-    boolean fixedSize =
-        (key.size() == 8 || key.size() == 16) && keySizes.equals(Set.of(key.size()));
-    if (fixedSize && (id == 0 || keySchemaIds.size() > 1 || keySchemaIds.contains(0))) {
+    boolean binary =
+        (key.size() == 8 || key.size() == 16)
+            && keySizes.equals(Set.of(key.size()))
+            && (id == 0 || keySchemaIds.size() > 1 || keySchemaIds.contains(0));
+    if (binary || key.isEmpty() || keySchemaIds.isEmpty() || keySchemaIds.contains(id)) {
       return Optional.empty();
     }
     List<String> sampled = keySchemaIds.stream().limit(3).map(KeySample::describeId).toList();

@@ -145,8 +145,11 @@ public final class ReplayCommand implements Callable<Integer>, ChangesCluster {
     ReplayState state = input.plan(identity, destination);
     KeyPlacement placement = destination.placement();
     state.usePartitioner(placement.rule());
-    // Reject a key whose partition is unknown before the first write. A file is already checked.
-    if (apply && file == null && destination.partitionsByKey() && !placement.isCertain()) {
+    boolean checksKeys =
+        destination.partitionsByKey()
+            && (!placement.isCertain() || destination.sample().hasKeyPrefixes());
+    // Check the keys' partitions and schema IDs before the first write. A file is already checked.
+    if (apply && file == null && checksKeys) {
       input.read(
           state.withRanges(state.remaining()),
           (copy, range, offset) -> destination.partition(copy));

@@ -32,7 +32,6 @@ final class ReplayEncoder {
   private final Map<GetSchemaRequest, Schema> schemas = new HashMap<>();
 
   private ValueForm lastValueForm = ValueForm.BYTES;
-  private boolean lastKeyWasBase64;
 
   /** How a file gives a value. */
   enum ValueForm {
@@ -56,10 +55,6 @@ final class ReplayEncoder {
     return lastValueForm;
   }
 
-  boolean lastKeyWasBase64() {
-    return lastKeyWasBase64;
-  }
-
   /**
    * Returns the bytes of a key or value, or empty for null.
    *
@@ -68,9 +63,7 @@ final class ReplayEncoder {
    */
   Optional<ByteString> encode(ExportedData data, String topic, RecordDataOrBuilder record) {
     JsonElement json = data.json;
-    if (data.isKey()) {
-      lastKeyWasBase64 = json instanceof JsonObject object && object.has("base64");
-    } else {
+    if (!data.isKey()) {
       lastValueForm = formOf(data);
     }
     if (json == null) {

@@ -27,6 +27,8 @@ final class ValueFormCheck {
   /** The location of the first record of each original topic and form. */
   private final Table<String, ValueForm, String> first = HashBasedTable.create();
 
+  private String keyProblem = "";
+
   /** The destination is sampled only if the file has a document or a text key. */
   ValueFormCheck(Supplier<KeySample> destination) {
     this.destination = destination;
@@ -53,18 +55,17 @@ final class ValueFormCheck {
                 + ": the value can be a document or a notation for bytes; give a document as a string with jq's tojson, and bytes as base64");
       }
     }
-  }
-
-  /** Checks a key that the file does not give as base64, whatever the record's value is. */
-  void checkKey(ReplayRecord record) {
     RecordData data = record.data();
-    if (data.getKey().isValidUtf8()
+    if (keyProblem.isEmpty()
+        && data.getKey().isValidUtf8()
         && !data.getKey().isEmpty()
         && !FramingFields.isFramed("key", data.getKey(), data.getHeadersList())
         && destination.get().hasSchemas("key")) {
-      throw rejection(
-          record.location()
-              + ": the key has no schema ID, unlike those in the destination; keep keySchemaId and keyBytes, or write a plain key on purpose as {\"base64\":\"...\"}");
+      keyProblem = record.location() + ": the key has no schema ID, unlike the destination's keys";
+    }
+    // Without decoded values, the file can be an exact copy from before the keys had a schema.
+    if (!keyProblem.isEmpty() && counts.contains(ValueForm.SCHEMA_DOCUMENT)) {
+      throw rejection(keyProblem + "; keep keySchemaId and keyBytes, or export without --decode");
     }
   }
 
@@ -73,6 +74,9 @@ final class ValueFormCheck {
   }
 
   void report(OutputOptions output) {
+    if (!keyProblem.isEmpty()) {
+      output.warn(keyProblem);
+    }
     if (counts.contains(ValueForm.SCHEMA_DOCUMENT)) {
       output.line("Encoded " + values(ValueForm.SCHEMA_DOCUMENT) + " with the original schema.");
     }

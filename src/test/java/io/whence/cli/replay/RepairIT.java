@@ -184,6 +184,21 @@ class RepairIT {
   }
 
   @Test
+  void laterKeyWithAnotherSchemaId_isReportedBeforeTheFirstWrite() {
+    cluster.create("table", 1, Map.of("cleanup.policy", "compact"));
+    cluster.create("table-dlq", 1, Map.of());
+    cluster.send(
+        List.of(
+            new ProducerRecord<>("table", framed("000000006f02", "k"), new byte[1]),
+            new ProducerRecord<>("table-dlq", new byte[1]),
+            new ProducerRecord<>("table-dlq", framed("000000007102", "k"), new byte[1])));
+
+    // The first write fails, so only an earlier pass can have seen the second record.
+    CliRun.of("replay table-dlq --to-topic table --partition-by key --apply" + served())
+        .assertFailed(2, "schema ID 111", "schema ID 113", "has no key");
+  }
+
+  @Test
   void keysWithAnotherSchemaId_areReportedAndCanBeRepaired() throws IOException {
     registry.registerAvro(111, "\"string\"");
     registry.registerAvro(113, "\"string\"");
@@ -202,8 +217,8 @@ class RepairIT {
         .assertFailed(0, "schema ID 111", "schema ID 113");
     CliRun.of(
             replay("{\"key\":\"k10\",\"value\":null}", "keyed")
-                .replace(" --partition-by number", byKey))
-        .assertFailed(2, "the key has no schema ID");
+                .replace(" --apply --partition-by number", byKey))
+        .assertFailed(0, "the key has no schema ID");
     CliRun repaired =
         CliRun.of(
             replay(export.replace("Id\":113", "Id\":111"), "keyed")

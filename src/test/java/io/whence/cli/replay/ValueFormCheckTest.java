@@ -43,14 +43,23 @@ class ValueFormCheckTest {
 
   @Test
   void keyThatLostItsSchemaId_isRejectedOnlyIfTheDestinationsKeysHaveOne() {
-    assertThatThrownBy(() -> into(FRAMED, FRAMED).checkKey(line(1, TEXT)))
+    assertThatThrownBy(
+            () -> into(FRAMED, FRAMED).add(line(1, TEXT), "dlq", ValueForm.SCHEMA_DOCUMENT))
         .hasMessageContaining("the key has no schema ID");
     assertThatCode(
             () -> {
-              into(TEXT, FRAMED).checkKey(line(1, TEXT));
-              into(FRAMED, FRAMED).checkKey(line(1, FRAMED));
+              into(TEXT, FRAMED).add(line(1, TEXT), "dlq", ValueForm.SCHEMA_DOCUMENT);
+              into(FRAMED, FRAMED).add(line(1, FRAMED), "dlq", ValueForm.SCHEMA_DOCUMENT);
             })
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void tombstoneWithATextKey_isRejectedOnlyInADecodedFile() {
+    ValueFormCheck check = into(FRAMED, FRAMED);
+    check.add(line(1, TEXT), "dlq", ValueForm.BYTES);
+    assertThatThrownBy(() -> check.add(line(2, FRAMED), "dlq", ValueForm.SCHEMA_DOCUMENT))
+        .hasMessageContaining("line 1: the key has no schema ID");
   }
 
   @ParameterizedTest
