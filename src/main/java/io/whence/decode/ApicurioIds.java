@@ -7,10 +7,7 @@ package io.whence.decode;
 enum ApicurioIds {
   /** The registry is not Apicurio, and prefixes have four-byte IDs. */
   NONE,
-  /**
-   * Eight-byte IDs are global in Apicurio 2, and can be either kind later. Four-byte IDs are those
-   * of its Confluent API.
-   */
+  /** Eight-byte IDs are global, or either kind in Apicurio 3. Four-byte IDs are Confluent's. */
   DEFAULT,
   GLOBAL,
   CONTENT

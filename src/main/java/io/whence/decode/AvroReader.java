@@ -75,6 +75,13 @@ final class AvroReader implements PayloadReader {
     }
     if (!input.isEnd()) {
       throw new IOException("the payload has bytes after the end of the value");
+    } else if (conversion.invalid) {
+      try {
+        AvroWriter.write(root, json.document(), frame.omitsByteArrayLength());
+        json.reportLoss("an invalid UUID or decimal fits another union branch; add --tag-unions");
+      } catch (EncodingException expected) {
+        // A replay rejects the document too, so it cannot change the branch.
+      }
     }
   }
 
@@ -84,9 +91,10 @@ final class AvroReader implements PayloadReader {
     private final BinaryDecoder input;
     private final DocumentWriter json;
     private final boolean tagUnions;
+    private boolean sawUnion;
 
-    /** The enclosing unions whose branch an encoder must infer, which needs valid values. */
-    private int untaggedUnions;
+    /** Whether a UUID or decimal, in or after an untagged union, violates its logical type. */
+    private boolean invalid;
 
     Conversion(byte[] data, BinaryDecoder input, DocumentWriter json, boolean tagUnions) {
       this.data = data;
@@ -124,28 +132,24 @@ final class AvroReader implements PayloadReader {
     private void convertString(Schema schema) throws IOException {
       int length = checkedLength(input.readLong());
       int offset = skipText(length);
-      if (untaggedUnions > 0
-          && schema.getLogicalType() instanceof LogicalTypes.Uuid
-          && !AvroWriter.UUID.matcher(new String(data, offset, length, UTF_8)).matches()) {
-        json.reportLoss("a UUID in a union is malformed; add --tag-unions");
-      }
+      invalid |=
+          sawUnion
+              && schema.getLogicalType() instanceof LogicalTypes.Uuid
+              && !AvroWriter.UUID.matcher(new String(data, offset, length, UTF_8)).matches();
       json.writeUTF8String(data, offset, length);
     }
 
     private void convertUnion(Schema union) throws IOException {
       Schema branch = readIndexAndSelect(union.getTypes(), "union");
-      if (branch.getType() == Schema.Type.NULL
-          || union.getTypes().size() == (union.isNullable() ? 2 : 1)) {
-        convertValue(branch);
-      } else if (tagUnions) {
+      boolean hasChoice = union.getTypes().size() > (union.isNullable() ? 2 : 1);
+      if (tagUnions && hasChoice && branch.getType() != Schema.Type.NULL) {
         json.writeStartObject();
         json.writeFieldName(branch.getFullName());
         convertValue(branch);
         json.writeEndObject();
       } else {
-        untaggedUnions++;
+        sawUnion |= hasChoice && !tagUnions;
         convertValue(branch);
-        untaggedUnions--;
       }
     }
 
@@ -217,9 +221,7 @@ final class AvroReader implements PayloadReader {
       LogicalType type = schema.getLogicalType();
       if (type instanceof LogicalTypes.Decimal decimal) {
         String text = Decimals.format(bytes, decimal.getScale());
-        if (untaggedUnions > 0 && new BigDecimal(text).precision() > decimal.getPrecision()) {
-          json.reportLoss("a decimal in a union exceeds its precision; add --tag-unions");
-        }
+        invalid |= sawUnion && new BigDecimal(text).precision() > decimal.getPrecision();
         json.writeTyped(text);
       } else if (type instanceof LogicalTypes.Uuid) {
         json.writeString(new UUID(bytes.getLong(), bytes.getLong()).toString());

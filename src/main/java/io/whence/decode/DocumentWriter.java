@@ -5,9 +5,11 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.google.gson.JsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 
 /** Collects the JSON of one payload, and what that JSON does not show. Not thread-safe. */
@@ -50,6 +52,12 @@ final class DocumentWriter extends JsonGeneratorDelegate {
   void writeTyped(String text) throws IOException {
     writeString(text);
     typedStrings.set(buffer.bytes.size() + getOutputBuffered() - text.length() - 2);
+  }
+
+  DocumentNode document() throws IOException {
+    flush();
+    var root = JsonParser.parseString(buffer.bytes.toString(StandardCharsets.UTF_8));
+    return DocumentNode.root("value", root, new DocumentNode.Options(true, false));
   }
 
   /** Reports that encoding the document would not restore the payload's content. */

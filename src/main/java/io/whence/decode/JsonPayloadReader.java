@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
 import com.google.common.base.Utf8;
 import java.io.IOException;
 
@@ -30,7 +31,8 @@ final class JsonPayloadReader implements PayloadReader {
       } while (!parser.getParsingContext().inRoot());
       if (parser.nextToken() != null) {
         throw new IOException("the payload contains more than one JSON document");
-      } else if (!Utf8.isWellFormed(frame.data(), frame.payloadOffset(), frame.payloadLength())) {
+      } else if (parser instanceof UTF8StreamJsonParser
+          && !Utf8.isWellFormed(frame.data(), frame.payloadOffset(), frame.payloadLength())) {
         json.reportLoss("the payload is not valid UTF-8");
       }
     } catch (JsonParseException e) {

@@ -230,9 +230,8 @@ public final class RecordDecoder {
     if (failure instanceof EOFException) {
       return "the payload is truncated";
     } else if (failure instanceof StreamConstraintsException) {
-      return "the document is deeper than "
-          + DocumentWriter.MAX_DEPTH
-          + " levels or has an oversized token";
+      return "the document is deeper than %s levels or has an oversized token"
+          .formatted(DocumentWriter.MAX_DEPTH);
     }
     return failure.getMessage() == null ? "the payload is corrupt" : failure.getMessage();
   }

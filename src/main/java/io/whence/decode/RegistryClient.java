@@ -73,7 +73,7 @@ final class RegistryClient {
     for (String url : settings.urls) {
       try {
         if (path.equals(APICURIO_INFO)) {
-          return Optional.of(getIfServed(url, path).object());
+          return Optional.of(getSystemInfo(url));
         }
         return apicurio ? getArtifact(url, path) : getSchema(url, path);
       } catch (IOException | IllegalArgumentException e) {
@@ -110,8 +110,10 @@ final class RegistryClient {
   private void restoreGroups(String url, String id, JsonObject schema) throws IOException {
     if (schema.get("references") instanceof JsonArray references && !references.isEmpty()) {
       for (String kind : List.of("/ids/contentIds/", "/ids/globalIds/")) {
-        if (getIfServed(url, kind + id).body().equals(schema.get("schema").getAsString())
-            && getIfServed(url, kind + id + "/references").json() instanceof JsonArray grouped) {
+        String artifact = RegistrySettings.apicurioUrl(url) + kind + id;
+        if (requestWithRetries(artifact).body().equals(schema.get("schema").getAsString())
+            && requestWithRetries(artifact + "/references").json() instanceof JsonArray grouped
+            && !grouped.isEmpty()) {
           schema.add("references", grouped);
           return;
         }
@@ -119,13 +121,13 @@ final class RegistryClient {
     }
   }
 
-  /** Queries Apicurio's own API, which a proxy may hide. Throws only for a temporary failure. */
-  private Response getIfServed(String url, String path) throws IOException {
-    Response response = requestWithRetries(RegistrySettings.apicurioUrl(url) + path);
+  /** Fetches Apicurio's version, which a proxy may hide. Throws only for a temporary failure. */
+  private JsonObject getSystemInfo(String url) throws IOException {
+    Response response = requestWithRetries(RegistrySettings.apicurioUrl(url) + APICURIO_INFO);
     if (response.status() == TOO_MANY_REQUESTS || response.status() >= 500) {
       throw new UnexpectedResponseException("HTTP " + response.status() + "; retry later");
     }
-    return response;
+    return response.object();
   }
 
   private Optional<JsonObject> getArtifact(String url, String path) throws IOException {

@@ -111,12 +111,12 @@ final class SchemaCache {
 
   /** Returns the content ID that an assumed global ID may be: Apicurio 3 changed the default. */
   Optional<SchemaId> alternative(@Nullable SchemaId id) {
-    return id instanceof SchemaId.Apicurio global && global.assumed() && !isApicurio2()
+    return id instanceof SchemaId.Apicurio global && global.assumed() && isAfterApicurio2()
         ? Optional.of(new SchemaId.Apicurio(false, global.value(), false))
         : Optional.empty();
   }
 
-  private boolean isApicurio2() {
+  private boolean isAfterApicurio2() {
     JsonObject info = systemInfo.getIfPresent(RegistryClient.APICURIO_INFO);
     if (info == null) {
       try (KafkaWait unused = KafkaWait.begin()) {
@@ -124,7 +124,7 @@ final class SchemaCache {
         systemInfo.put(RegistryClient.APICURIO_INFO, info);
       }
     }
-    return info.get("version") instanceof JsonPrimitive text && text.getAsString().startsWith("2.");
+    return info.get("version") instanceof JsonPrimitive id && !id.getAsString().startsWith("2.");
   }
 
   /**

@@ -64,6 +64,9 @@ public final class FakeRegistry implements AutoCloseable {
   volatile String retryAfter = "0";
   volatile String apicurioVersion = "2.6.5.Final";
 
+  /** The status with which a proxy rejects a path of Apicurio's own API. */
+  volatile Map<String, Integer> hiddenPaths = Map.of();
+
   /** The paths that get HTTP 500. */
   final Set<String> brokenPaths = ConcurrentHashMap.newKeySet();
 
@@ -219,7 +222,9 @@ public final class FakeRegistry implements AutoCloseable {
   }
 
   private Response apicurioApi(String path) {
-    if (path.equals("/system/info")) {
+    if (hiddenPaths.containsKey(path)) {
+      return new Response(hiddenPaths.get(path), "");
+    } else if (path.equals("/system/info")) {
       return new Response(200, "{\"version\":\"" + apicurioVersion + "\"}");
     }
     JsonObject schema = schemas.get(path.replaceFirst("/references$", ""));

@@ -304,6 +304,23 @@ class RecordEncoderTest {
   }
 
   @Test
+  void invalidUuidThatFitsNoOtherBranch_isDecodedButNotEncoded() throws IOException {
+    SchemaText schema = avro("[{\"type\":\"string\",\"logicalType\":\"uuid\"},\"int\"]");
+    assertThat(decode(schema, Bytes.concat(ID, new byte[2]), value(ID), false)).isEqualTo("\"\"");
+    assertThatThrownBy(() -> encode(schema, ID, "\"\"")).isInstanceOf(EncodingException.class);
+  }
+
+  @Test
+  void jsonPayload_isDecodedFromUtf16ButNotFromInvalidUtf8() throws IOException {
+    SchemaText schema = new SchemaText("JSON", "{}", Map.of());
+    byte[] utf16 = Bytes.concat(ID, HexFormat.of().parseHex("feff002200e90022"));
+    byte[] overlong = Bytes.concat(ID, HexFormat.of().parseHex("22c0af22"));
+    assertThat(decode(schema, utf16, value(ID), false)).isEqualTo("\"é\"");
+    assertThatThrownBy(() -> decode(schema, overlong, value(ID), false))
+        .hasMessageContaining("UTF-8");
+  }
+
+  @Test
   void jsonSchemaThatOnlyRefersToItself_isRejected() {
     SchemaText schema = new SchemaText("JSON", "{\"$ref\":\"#\"}", Map.of());
     assertThatThrownBy(() -> encode(schema, ID, "{}")).hasMessageContaining("nested too deeply");

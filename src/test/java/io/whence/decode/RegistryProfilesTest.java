@@ -252,6 +252,18 @@ class RegistryProfilesTest {
   }
 
   @Test
+  void apicurioBehindAProxyThatHidesOptionalPaths_decodes() throws IOException {
+    startApicurio();
+    registry.hiddenPaths = Map.of("/system/info", 403, "/ids/contentIds/101", 503);
+    registry.register(
+        "/schemas/ids/101", schema("AVRO", record("O", "p", "\"Payment\""), subject("p")));
+    registry.register("/subjects/p/versions/1", schema("AVRO", PAYMENT));
+
+    assertThat(decode("t", LONG_ID_100 + PAYLOAD)).isEqualTo(AS_PAYMENT);
+    assertThat(decode("t", "0000000065" + PAYLOAD)).isEqualTo("{\"p\":" + AS_PAYMENT + "}");
+  }
+
+  @Test
   void proto2StringInLatin1_failsToDecodeButKeepsItsEventTime() throws IOException {
     start(Profile.CONFLUENT);
     registry.register(
