@@ -15,15 +15,19 @@ import io.whence.record.SourceRecord;
 import io.whence.testkit.KafkaAcls;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.ServiceProfile;
+import io.whence.testkit.ServiceRelay;
 import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import io.whence.v1.CreateTopicRequest;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -32,6 +36,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -63,7 +68,9 @@ class KafkaWritesIT {
                 "allow.everyone.if.no.acl.found",
                 "true",
                 "broker.session.timeout.ms",
-                "600000"));
+                "600000",
+                "producer.id.expiration.check.interval.ms",
+                "500"));
     admin = broker.admin();
     node =
         new Node(
@@ -238,10 +245,55 @@ class KafkaWritesIT {
     }
   }
 
+  /** Pins the limit that the manual states: Kafka expires a producer by its records' timestamps. */
+  @ParameterizedTest
+  @CsvSource({"0, 1", "2, 2"})
+  void lostProduceResponse_duplicatesOnlyARecordWhoseProducerExpired(int ageDays, int copies)
+      throws IOException {
+    var partition = new TopicPartition("aged-" + ageDays, 0);
+    TopicId id = TopicId.parse(KafkaTopics.create(admin, partition.topic(), 1).toString());
+    long timestampMs = System.currentTimeMillis() - Duration.ofDays(ageDays).toMillis();
+    var records = List.of(new SourceRecord(timestampMs, null, new byte[1], List.of()));
+    AtomicBoolean lost = new AtomicBoolean();
+    try (ServiceRelay relay = new ServiceRelay(ServiceProfile.MSK, broker);
+        BatchProducer producer = producer(relay.bootstrapServers(), 60)) {
+      relay.editResponses(
+          ApiKeys.PRODUCE,
+          (request, response) -> {
+            if (!lost.getAndSet(true)) {
+              Nodes.await("an old producer expires")
+                  .until(() -> ageDays == 0 || hasNoProducers(partition.topic()));
+              throw new IllegalStateException("closes the connection without a response");
+            }
+          });
+
+      assertThat(
+              producer
+                  .send(id, partition, records, CompressionCodec.NONE, 0, Cancellation.NONE)
+                  .join())
+          .isEqualTo(new OffsetRange(copies - 1, copies));
+      assertThat(lost).isTrue();
+    }
+  }
+
+  private static boolean hasNoProducers(String topic) throws Exception {
+    var partition = new org.apache.kafka.common.TopicPartition(topic, 0);
+    return admin
+        .describeProducers(List.of(partition))
+        .partitionResult(partition)
+        .get()
+        .activeProducers()
+        .isEmpty();
+  }
+
   private static BatchProducer producer(int requestTimeoutSeconds) {
+    return producer(broker.bootstrapServers(), requestTimeoutSeconds);
+  }
+
+  private static BatchProducer producer(String servers, int requestTimeoutSeconds) {
     return new BatchProducer(
         "test",
-        new ClientFactory(Map.of("bootstrap.servers", broker.bootstrapServers())),
+        new ClientFactory(Map.of("bootstrap.servers", servers)),
         Duration.ofSeconds(requestTimeoutSeconds),
         Thread::new);
   }
@@ -257,7 +309,13 @@ class KafkaWritesIT {
     return producer.send(
         id,
         new TopicPartition("lost", partition),
-        List.of(new SourceRecord(1, null, value.getBytes(StandardCharsets.UTF_8), List.of())),
+        // Kafka deduplicates only while the producer has a recent timestamp.
+        List.of(
+            new SourceRecord(
+                System.currentTimeMillis(),
+                null,
+                value.getBytes(StandardCharsets.UTF_8),
+                List.of())),
         CompressionCodec.NONE,
         0,
         Cancellation.NONE);
