@@ -24,7 +24,6 @@ import org.apache.kafka.clients.producer.ProducerConfig;
  * use.
  */
 public final class ClientProperties {
-
   /**
    * The producer and consumer settings that Whence applies. It also applies all admin client
    * settings except {@code retries}, because it needs the default to retry admin requests.
@@ -38,18 +37,6 @@ public final class ClientProperties {
           "max.partition.fetch.bytes",
           "max.request.size",
           "transaction.timeout.ms");
-
-  /**
-   * Matches librdkafka's username and password lines. The librdkafka file format has no escape
-   * sequences, so a backslash in these lines is part of the value.
-   */
-  private static final Pattern LIBRDKAFKA_LOGIN =
-      Pattern.compile(
-          "(?m)^[ \\t]*(?:sasl\\.(?:username|password)|(ssl\\.key\\.password))[ \\t]*=.*");
-
-  /** Java clients also have {@code ssl.key.password}, but not these settings. */
-  private static final Pattern LIBRDKAFKA_KEY =
-      Pattern.compile("(?m)^[ \\t]*ssl\\.key\\.(location|pem)");
 
   private ClientProperties() {}
 
@@ -76,15 +63,19 @@ public final class ClientProperties {
     return settings;
   }
 
+  /** Doubles the backslashes in librdkafka's credentials, because its files have no escapes. */
   private static String escapeLogins(String text) {
-    boolean javaKey = !LIBRDKAFKA_KEY.matcher(text).find();
-    return LIBRDKAFKA_LOGIN
-        .matcher(text)
-        .replaceAll(
-            line ->
-                javaKey && line.group(1) != null
-                    ? "$0"
-                    : Matcher.quoteReplacement(line.group().replace("\\", "\\\\")));
+    // Java clients also have ssl.key.password, and their key store takes precedence.
+    boolean rawKeyPassword =
+        lines("ssl\\.key\\.(location|pem)", text).find()
+            && !lines("ssl\\.keystore\\.(location|key)", text).find();
+    return lines(
+            "sasl\\.(username|password)" + (rawKeyPassword ? "|ssl\\.key\\.password" : ""), text)
+        .replaceAll(line -> Matcher.quoteReplacement(line.group().replace("\\", "\\\\")));
+  }
+
+  private static Matcher lines(String keyRegex, String text) {
+    return Pattern.compile("(?m)^[ \\t]*(" + keyRegex + ")[ \\t]*=.*").matcher(text);
   }
 
   /**

@@ -109,7 +109,12 @@ class ClientSecurityTest {
   }
 
   @Test
-  void keyPasswordInAJavaFile_keepsItsEscapes() throws IOException {
+  void keyPassword_hasEscapesOnlyForAJavaKey() throws IOException {
+    assertThat(normalize("ssl.key.location=k", "ssl.key.password=a\\b"))
+        .containsEntry("ssl.key.password", "a\\b");
+    assertThat(
+            normalize("ssl.key.location=k", "ssl.keystore.location=s", "ssl.key.password=a\\\\b"))
+        .containsEntry("ssl.key.password", "a\\b");
     assertThat(normalize("ssl.key.password=a\\\\b")).containsEntry("ssl.key.password", "a\\b");
   }
 

@@ -118,8 +118,7 @@ final class GroupDescriber {
             ? "it coordinates Kafka Connect workers, so use the sink connector's group, connect-NAME"
             : "use a group that 'whence groups' lists";
     String message =
-        "group '%s' is not a consumer group (protocol type '%s'); %s"
-            .formatted(group, type, remedy);
+        "group '%s' is not a consumer group (protocol type '%s'); ".formatted(group, type) + remedy;
     return WhenceException.of(
         ErrorReason.UNSUPPORTED, message, "group", group, "protocol_type", type);
   }
