@@ -132,19 +132,23 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
     // Kafka resolves a reference to a config provider later, and then decrypts the key itself.
     if (value("ssl.keystore.key").contains("PRIVATE KEY")
         && !value("ssl.key.password").contains("${")) {
-      decryptKey();
+      String password = value("ssl.key.password");
+      // A file may also escape backslashes as Java does.
+      if (!decryptKey(password) && !decryptKey(password.replace("\\\\", "\\"))) {
+        warnings.accept("cannot decrypt the client's key; " + KEY_REMEDY);
+      }
     }
   }
 
   /** Decrypts the client's key, because Kafka on Java 17 cannot read OpenSSL's default, PBES2. */
-  private void decryptKey() {
+  private boolean decryptKey(String secret) {
     String[] pem = value("ssl.keystore.key").split("-+(BEGIN|END) ENCRYPTED PRIVATE KEY-+", -1);
     try {
       if (pem.length > 1) {
         var key = new EncryptedPrivateKeyInfo(Base64.getMimeDecoder().decode(pem[1]));
         AlgorithmParameters parameters = key.getAlgParameters();
         String name = key.getAlgName().equals("PBES2") ? parameters.toString() : key.getAlgName();
-        var password = new PBEKeySpec(value("ssl.key.password").toCharArray());
+        var password = new PBEKeySpec(secret.toCharArray());
         Cipher cipher = Cipher.getInstance(name);
         cipher.init(
             Cipher.DECRYPT_MODE,
@@ -156,8 +160,9 @@ record LibrdkafkaSettings(Map<String, Object> settings, Consumer<String> warning
             "-----BEGIN PRIVATE KEY-----\n" + plain + "\n-----END PRIVATE KEY-----");
       }
       settings.remove("ssl.key.password"); // Kafka rejects a password for a plain key.
+      return true;
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      warnings.accept("cannot decrypt the client's key; " + KEY_REMEDY);
+      return false;
     }
   }
 

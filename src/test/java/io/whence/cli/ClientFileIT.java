@@ -163,6 +163,7 @@ class ClientFileIT {
           SECURE | security.protocol=sasl_ssl sasl.mechanisms=PLAIN sasl.username=admin sasl.password=admin-secret ssl.ca.location=DIR/broker.pem
           MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/key.pem ssl.endpoint.identification.algorithm=none
           MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/locked.pem ssl.key.password=a\\b
+          MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/locked.pem ssl.key.password=a\\\\b
           MUTUAL | security.protocol=ssl ssl.ca.location=DIR/broker.pem ssl.certificate.location=DIR/broker.pem ssl.key.location=DIR/key.pem ssl.key.password=unneeded
           OPEN | connections.max.idle.ms=0
           """)
