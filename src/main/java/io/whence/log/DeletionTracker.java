@@ -117,7 +117,22 @@ public final class DeletionTracker {
         sampledEnd = end;
       }
     }
+    sample.checkForPause(timeMs -> firstAtOrAfter(log, timeMs));
     return sample.maxDeletedMs(log.highWatermark() - logStartOffset);
+  }
+
+  private static long firstAtOrAfter(LogSnapshot log, long timeMs) {
+    LogBounds range = new LogBounds(log.firstOffset(), log.highWatermark());
+    BlockCursor blocks = log.blocks(range, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
+    long[] foundMs = {-1};
+    if (blocks.moveToStart() && blocks.seekForward(timeMs)) {
+      blocks.readRecords(
+          (batch, record) -> {
+            foundMs[0] = record.timestampMs();
+            return foundMs[0] < timeMs;
+          });
+    }
+    return foundMs[0];
   }
 
   /** The sample extends to the first record with a timestamp, however far away that is. */

@@ -1,5 +1,8 @@
 package io.whence.model;
 
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Estimates the largest timestamp of the records that were deleted from a log, from the timestamps
  * of the records at its first {@link #OFFSETS} remaining offsets.
@@ -17,6 +20,9 @@ package io.whence.model;
  *       first step always qualifies.
  * </ul>
  *
+ * <p>A nightly job also causes a jump. A jump of an hour or more is therefore a <i>pause</i>, and
+ * no sign of late records, if the records are otherwise in order and the log soon pauses again.
+ *
  * <p>Not thread-safe.
  */
 public final class LogStartSample {
@@ -28,6 +34,13 @@ public final class LogStartSample {
   /** Fewer records than this may all be late without showing it. */
   private static final int MIN_RECORDS = 3;
 
+  private static final long MIN_PAUSE_MS = 3_600_000;
+
+  /** Eight steps of four hours reach into the next night. */
+  private static final long MAX_PAUSE_STEP_MS = 4 * MIN_PAUSE_MS;
+
+  private static final int PAUSE_STEPS = 8;
+
   private long count;
   private long firstMs;
   private long minMs = Long.MAX_VALUE;
@@ -35,6 +48,17 @@ public final class LogStartSample {
   private long disorderMs;
   private long afterJumpMs = -1;
   private boolean isPartial;
+  private @Nullable LongJump longJump;
+  private int checkedSteps;
+  private boolean pausesAgain;
+
+  /**
+   * The first jump that could be a pause.
+   *
+   * @param stepMs the length of a later gap that confirms the pause
+   * @param earlierJumpMs the timestamp after the previous jump
+   */
+  private record LongJump(long endMs, long stepMs, long earlierJumpMs) {}
 
   /** Adds the next record in offset order. A negative timestamp is ignored. */
   public void add(long timestampMs) {
@@ -44,6 +68,10 @@ public final class LogStartSample {
     if (count++ == 0) {
       firstMs = timestampMs;
     } else if (timestampMs - maxMs > maxMs - firstMs) {
+      if (longJump == null && count > MIN_RECORDS && timestampMs - maxMs >= MIN_PAUSE_MS) {
+        long stepMs = Math.min((timestampMs - maxMs) / 4, MAX_PAUSE_STEP_MS);
+        longJump = new LongJump(timestampMs, stepMs, afterJumpMs);
+      }
       afterJumpMs = timestampMs;
     }
     minMs = Math.min(minMs, timestampMs);
@@ -65,6 +93,24 @@ public final class LogStartSample {
     isPartial = true;
   }
 
+  /**
+   * Checks whether a long jump is a pause. A later call continues where the log ended.
+   *
+   * @param firstAtOrAfter returns the timestamp of the first record at or after a time, or -1
+   */
+  public void checkForPause(LongUnaryOperator firstAtOrAfter) {
+    LongJump jump = longJump;
+    while (jump != null && disorderMs < jump.stepMs && !pausesAgain && checkedSteps < PAUSE_STEPS) {
+      long timeMs = jump.endMs + (checkedSteps + 1) * jump.stepMs;
+      long nextMs = timeMs < 0 ? -1 : firstAtOrAfter.applyAsLong(timeMs);
+      if (nextMs < 0) {
+        return;
+      }
+      pausesAgain = nextMs - timeMs >= jump.stepMs;
+      checkedSteps++;
+    }
+  }
+
   public boolean isEmpty() {
     return count == 0;
   }
@@ -78,6 +124,7 @@ public final class LogStartSample {
     copy.disorderMs = disorderMs;
     copy.afterJumpMs = afterJumpMs;
     copy.isPartial = isPartial;
+    copy.longJump = longJump;
     return copy;
   }
 
@@ -94,7 +141,11 @@ public final class LogStartSample {
     }
     long disorderBoundMs =
         disorderMs > (Long.MAX_VALUE - minMs) / 2 ? UNBOUNDED : minMs + 2 * disorderMs;
-    long estimateMs = Math.max(afterJumpMs, disorderBoundMs);
+    long jumpMs =
+        longJump != null && pausesAgain && disorderMs < longJump.stepMs
+            ? longJump.earlierJumpMs
+            : afterJumpMs;
+    long estimateMs = Math.max(jumpMs, disorderBoundMs);
     return isShort ? estimateMs : Math.min(estimateMs, maxMs);
   }
 }

@@ -7,6 +7,7 @@ import io.whence.model.Origin;
 import io.whence.model.RecordStamp;
 import io.whence.model.RecordTimes;
 import io.whence.model.TimeWindow;
+import io.whence.model.WhenceException;
 import io.whence.remote.Bounded;
 import io.whence.remote.RemoteSearch;
 import io.whence.remote.RemoteWindow;
@@ -106,6 +107,15 @@ final class CombinedSearch implements RecordSearch {
     LogStartSample sample = prefixSearch.sampleLogStart();
     if (replica != null) {
       replica.sample(start + LogStartSample.OFFSETS, sample);
+    }
+    if (fromMs > sample.maxDeletedMs(bounds().endOffset() - start)) {
+      return false;
+    }
+    try {
+      sample.checkForPause(
+          timeMs -> firstAtOrAfter(start, timeMs).map(RecordStamp::timestampMs).orElse(-1L));
+    } catch (WhenceException e) {
+      return true; // The check could only have cleared the warning.
     }
     return fromMs <= sample.maxDeletedMs(bounds().endOffset() - start);
   }

@@ -97,6 +97,36 @@ class DeletionWarningsTest {
         });
   }
 
+  @ParameterizedTest
+  @CsvSource({"30, 200", "30, 1200", "480, 200", "480, 1200"})
+  void dailyPauses_areNotTakenForLateRecords(int activeMinutes, int perDay) throws IOException {
+    TrimmedLog log = new TrimmedLog(Shape.ORDERED, new long[4 * perDay], perDay * 3 / 2 + 1);
+    Arrays.setAll(
+        log.timestampsMs(),
+        i ->
+            BASE_MS
+                + (i / perDay) * 1440 * MINUTE
+                + (i % perDay) * MINUTE * activeMinutes / perDay);
+    forEachSource(
+        log,
+        (name, source) -> {
+          for (int hour = 24; hour < 80; hour++) {
+            TimeWindow window = window(hour * 60L, hour * 60L + 60);
+            assertThat(isFlagged(source, window))
+                .as("%s, hour %s", name, hour)
+                .isEqualTo(window.fromMs() <= log.oldestRetainedMs());
+          }
+        });
+  }
+
+  @Test
+  void orderedRunOfLateRecordsAtTheLogStart_isNotTakenForAPause() throws IOException {
+    TrimmedLog log = new TrimmedLog(Shape.LATE, new long[3_000], 100);
+    Arrays.setAll(log.timestampsMs(), i -> BASE_MS + (i >= 100 && i < 300 ? i - 900 : i) * MINUTE);
+    forEachSource(
+        log, (name, source) -> assertThat(isFlagged(source, window(90, 95))).as(name).isTrue());
+  }
+
   @Test
   void serverSawEveryDeletedRecord_boundIsExactAlsoAfterRestart() throws IOException {
     try (Follower follower = Follower.open(temp, 0)) {
