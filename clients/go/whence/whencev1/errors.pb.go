@@ -122,6 +122,7 @@ const (
 	ErrorReason_ERROR_REASON_GROUP_ACTIVE ErrorReason = 37
 	// The result is in a part of the log that this server does not replicate, and the brokers cannot
 	// resolve the query. Metadata: first_offset, and unscanned_offsets if a broker search stopped early.
+	// If that started an on-demand index: indexing, and index_bytes if the download's size is known.
 	ErrorReason_ERROR_REASON_NOT_FOLLOWED ErrorReason = 38
 	// The token or client certificate is missing, invalid or expired.
 	ErrorReason_ERROR_REASON_UNAUTHENTICATED ErrorReason = 39

@@ -490,8 +490,11 @@ type ExportCounts struct {
 	WithField []int64 `protobuf:"varint,4,rep,packed,name=with_field,json=withField,proto3" json:"with_field,omitempty"`
 	// The examined records that from_ms or to_ms rejected.
 	OutsideWindow int64 `protobuf:"varint,5,opt,name=outside_window,json=outsideWindow,proto3" json:"outside_window,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Without `decode`, the records with a schema ID whose bytes did not match `contains` or a text
+	// `key`. They might match when decoded.
+	SearchedAsBytes int64 `protobuf:"varint,6,opt,name=searched_as_bytes,json=searchedAsBytes,proto3" json:"searched_as_bytes,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ExportCounts) Reset() {
@@ -555,6 +558,13 @@ func (x *ExportCounts) GetWithField() []int64 {
 func (x *ExportCounts) GetOutsideWindow() int64 {
 	if x != nil {
 		return x.OutsideWindow
+	}
+	return 0
+}
+
+func (x *ExportCounts) GetSearchedAsBytes() int64 {
+	if x != nil {
+		return x.SearchedAsBytes
 	}
 	return 0
 }
@@ -921,14 +931,15 @@ const file_whence_v1_export_service_proto_rawDesc = "" +
 	"\x06counts\x18\b \x01(\v2\x17.whence.v1.ExportCountsR\x06counts\x12!\n" +
 	"\fthrottled_ms\x18\t \x01(\x03R\vthrottledMs\x126\n" +
 	"\x17decode_settings_applied\x18\n" +
-	" \x01(\bR\x15decodeSettingsApplied\"\x9f\x01\n" +
+	" \x01(\bR\x15decodeSettingsApplied\"\xcb\x01\n" +
 	"\fExportCounts\x12\x1a\n" +
 	"\bexamined\x18\x01 \x01(\x03R\bexamined\x12\x19\n" +
 	"\bnot_json\x18\x02 \x01(\x03R\anotJson\x12\x12\n" +
 	"\x04json\x18\x03 \x01(\x03R\x04json\x12\x1d\n" +
 	"\n" +
 	"with_field\x18\x04 \x03(\x03R\twithField\x12%\n" +
-	"\x0eoutside_window\x18\x05 \x01(\x03R\routsideWindow\"\xc7\x01\n" +
+	"\x0eoutside_window\x18\x05 \x01(\x03R\routsideWindow\x12*\n" +
+	"\x11searched_as_bytes\x18\x06 \x01(\x03R\x0fsearchedAsBytes\"\xc7\x01\n" +
 	"\vExportChunk\x12\x1f\n" +
 	"\vrange_index\x18\x01 \x01(\x05R\n" +
 	"rangeIndex\x12/\n" +

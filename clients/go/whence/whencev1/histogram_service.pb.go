@@ -687,8 +687,11 @@ type PartitionEstimate struct {
 	PartialBuckets int32 `protobuf:"varint,2,opt,name=partial_buckets,json=partialBuckets,proto3" json:"partial_buckets,omitempty"`
 	// The timestamp of the record at the start of `offsets`. Unset if that range is empty.
 	FirstTimestampMs *int64 `protobuf:"varint,3,opt,name=first_timestamp_ms,json=firstTimestampMs,proto3,oneof" json:"first_timestamp_ms,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Whether records were deleted and `offsets` starts at the log start, so that the first buckets
+	// may have had more. Unset by older servers.
+	StartCut      *bool `protobuf:"varint,4,opt,name=start_cut,json=startCut,proto3,oneof" json:"start_cut,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PartitionEstimate) Reset() {
@@ -740,6 +743,13 @@ func (x *PartitionEstimate) GetFirstTimestampMs() int64 {
 		return *x.FirstTimestampMs
 	}
 	return 0
+}
+
+func (x *PartitionEstimate) GetStartCut() bool {
+	if x != nil && x.StartCut != nil {
+		return *x.StartCut
+	}
+	return false
 }
 
 var File_whence_v1_histogram_service_proto protoreflect.FileDescriptor
@@ -810,12 +820,15 @@ const file_whence_v1_histogram_service_proto_rawDesc = "" +
 	"\r_staleness_msB\x1a\n" +
 	"\x18_compaction_check_age_msB\f\n" +
 	"\n" +
-	"_start_cut\"\xb8\x01\n" +
+	"_start_cut\"\xe8\x01\n" +
 	"\x11PartitionEstimate\x120\n" +
 	"\aoffsets\x18\x01 \x01(\v2\x16.whence.v1.OffsetRangeR\aoffsets\x12'\n" +
 	"\x0fpartial_buckets\x18\x02 \x01(\x05R\x0epartialBuckets\x121\n" +
-	"\x12first_timestamp_ms\x18\x03 \x01(\x03H\x00R\x10firstTimestampMs\x88\x01\x01B\x15\n" +
-	"\x13_first_timestamp_ms*\xa8\x02\n" +
+	"\x12first_timestamp_ms\x18\x03 \x01(\x03H\x00R\x10firstTimestampMs\x88\x01\x01\x12 \n" +
+	"\tstart_cut\x18\x04 \x01(\bH\x01R\bstartCut\x88\x01\x01B\x15\n" +
+	"\x13_first_timestamp_msB\f\n" +
+	"\n" +
+	"_start_cut*\xa8\x02\n" +
 	"\x0fEstimateWarning\x12 \n" +
 	"\x1cESTIMATE_WARNING_UNSPECIFIED\x10\x00\x12\x1e\n" +
 	"\x1aESTIMATE_WARNING_COMPACTED\x10\x01\x12!\n" +

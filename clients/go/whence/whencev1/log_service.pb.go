@@ -711,6 +711,11 @@ type SourceInfo struct {
 	Downloads []*DownloadVolume `protobuf:"bytes,6,rep,name=downloads,proto3" json:"downloads,omitempty"`
 	// Whether the source has start=on-demand. TopicSummary.indexed shows which topics it indexes.
 	IndexesOnDemand bool `protobuf:"varint,7,opt,name=indexes_on_demand,json=indexesOnDemand,proto3" json:"indexes_on_demand,omitempty"`
+	// For a Kafka source, its bootstrap servers. Empty unless the caller may see all of its topics.
+	BootstrapServers string `protobuf:"bytes,8,opt,name=bootstrap_servers,json=bootstrapServers,proto3" json:"bootstrap_servers,omitempty"`
+	// For a Kafka source, its `start` setting: earliest, latest, on-demand, never or an age. Set with
+	// bootstrap_servers.
+	IndexStart string `protobuf:"bytes,9,opt,name=index_start,json=indexStart,proto3" json:"index_start,omitempty"`
 	// Set if the source indexes an event time instead of the record timestamp: its default field.
 	// TopicSummary.event_time has the field of each topic.
 	EventTime     string `protobuf:"bytes,15,opt,name=event_time,json=eventTime,proto3" json:"event_time,omitempty"`
@@ -795,6 +800,20 @@ func (x *SourceInfo) GetIndexesOnDemand() bool {
 		return x.IndexesOnDemand
 	}
 	return false
+}
+
+func (x *SourceInfo) GetBootstrapServers() string {
+	if x != nil {
+		return x.BootstrapServers
+	}
+	return ""
+}
+
+func (x *SourceInfo) GetIndexStart() string {
+	if x != nil {
+		return x.IndexStart
+	}
+	return ""
 }
 
 func (x *SourceInfo) GetEventTime() string {
@@ -3913,7 +3932,7 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x12ListTopicsResponse\x12/\n" +
 	"\asources\x18\x01 \x03(\v2\x15.whence.v1.SourceInfoR\asources\x12/\n" +
 	"\x06topics\x18\x02 \x03(\v2\x17.whence.v1.TopicSummaryR\x06topics\x12'\n" +
-	"\x0frefresh_problem\x18\x03 \x01(\tR\x0erefreshProblem\"\xb1\x02\n" +
+	"\x0frefresh_problem\x18\x03 \x01(\tR\x0erefreshProblem\"\xff\x02\n" +
 	"\n" +
 	"SourceInfo\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12)\n" +
@@ -3922,7 +3941,10 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12.\n" +
 	"\x13has_schema_registry\x18\x05 \x01(\bR\x11hasSchemaRegistry\x127\n" +
 	"\tdownloads\x18\x06 \x03(\v2\x19.whence.v1.DownloadVolumeR\tdownloads\x12*\n" +
-	"\x11indexes_on_demand\x18\a \x01(\bR\x0findexesOnDemand\x12\x1d\n" +
+	"\x11indexes_on_demand\x18\a \x01(\bR\x0findexesOnDemand\x12+\n" +
+	"\x11bootstrap_servers\x18\b \x01(\tR\x10bootstrapServers\x12\x1f\n" +
+	"\vindex_start\x18\t \x01(\tR\n" +
+	"indexStart\x12\x1d\n" +
 	"\n" +
 	"event_time\x18\x0f \x01(\tR\teventTime\"l\n" +
 	"\x0eDownloadVolume\x124\n" +

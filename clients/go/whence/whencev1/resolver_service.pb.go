@@ -469,8 +469,10 @@ type ResolveTimestampRequest struct {
 	// therefore fails only if its leader is unavailable. 0 checks every partition. Cannot be combined
 	// with local_only. A server that predates this field checks as it does by default.
 	AcceptStalenessMs *int64 `protobuf:"varint,9,opt,name=accept_staleness_ms,json=acceptStalenessMs,proto3,oneof" json:"accept_staleness_ms,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// Neither starts an on-demand index nor counts towards starting one.
+	NoIndex       bool `protobuf:"varint,10,opt,name=no_index,json=noIndex,proto3" json:"no_index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ResolveTimestampRequest) Reset() {
@@ -564,6 +566,13 @@ func (x *ResolveTimestampRequest) GetAcceptStalenessMs() int64 {
 		return *x.AcceptStalenessMs
 	}
 	return 0
+}
+
+func (x *ResolveTimestampRequest) GetNoIndex() bool {
+	if x != nil {
+		return x.NoIndex
+	}
+	return false
 }
 
 // A query for one position in partitions of one topic.
@@ -2460,9 +2469,13 @@ type WindowAnswer struct {
 	CompactionCheckAgeMs *int64 `protobuf:"varint,14,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
 	// The partition's records that match no time, because they have no timestamp or no usable event
 	// time. Counts only indexed records, including those of aborted and open transactions.
-	UntimedCount  int64 `protobuf:"varint,15,opt,name=untimed_count,json=untimedCount,proto3" json:"untimed_count,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	UntimedCount int64 `protobuf:"varint,15,opt,name=untimed_count,json=untimedCount,proto3" json:"untimed_count,omitempty"`
+	// For read committed, whether an open transaction holds back records of the window: one is at or
+	// above the last stable offset. Outside the index, it is also set if a few small fetches cannot
+	// rule that out. Older servers never set it.
+	OpenTransaction bool `protobuf:"varint,16,opt,name=open_transaction,json=openTransaction,proto3" json:"open_transaction,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *WindowAnswer) Reset() {
@@ -2598,6 +2611,13 @@ func (x *WindowAnswer) GetUntimedCount() int64 {
 		return x.UntimedCount
 	}
 	return 0
+}
+
+func (x *WindowAnswer) GetOpenTransaction() bool {
+	if x != nil {
+		return x.OpenTransaction
+	}
+	return false
 }
 
 // The request for ResolveOffset.
@@ -3067,7 +3087,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x04kind\"\x12\n" +
 	"\x10EarliestPosition\"\x10\n" +
 	"\x0eLatestPosition\"\x16\n" +
-	"\x14MaxTimestampPosition\"\xd0\x03\n" +
+	"\x14MaxTimestampPosition\"\xeb\x03\n" +
 	"\x17ResolveTimestampRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12B\n" +
 	"\x0fisolation_level\x18\x02 \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevel\x12,\n" +
@@ -3078,7 +3098,9 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x10max_staleness_ms\x18\x06 \x01(\x03H\x00R\x0emaxStalenessMs\x88\x01\x01\x12*\n" +
 	"\x04scan\x18\a \x01(\v2\x16.whence.v1.ScanOptionsR\x04scan\x12\x1a\n" +
 	"\bcolumnar\x18\b \x01(\bR\bcolumnar\x123\n" +
-	"\x13accept_staleness_ms\x18\t \x01(\x03H\x01R\x11acceptStalenessMs\x88\x01\x01B\x13\n" +
+	"\x13accept_staleness_ms\x18\t \x01(\x03H\x01R\x11acceptStalenessMs\x88\x01\x01\x12\x19\n" +
+	"\bno_index\x18\n" +
+	" \x01(\bR\anoIndexB\x13\n" +
 	"\x11_max_staleness_msB\x16\n" +
 	"\x14_accept_staleness_ms\"\xcd\x01\n" +
 	"\x0eTimestampQuery\x12\x14\n" +
@@ -3258,7 +3280,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x05error\x18\a \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x126\n" +
 	"\x15partition_list_age_ms\x18\b \x01(\x03H\x01R\x12partitionListAgeMs\x88\x01\x01B\x12\n" +
 	"\x10_partition_countB\x18\n" +
-	"\x16_partition_list_age_ms\"\xd3\x05\n" +
+	"\x16_partition_list_age_ms\"\xfe\x05\n" +
 	"\fWindowAnswer\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12,\n" +
@@ -3276,7 +3298,8 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x05error\x18\f \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x122\n" +
 	"\abounded\x18\r \x01(\v2\x18.whence.v1.BoundedResultR\abounded\x12:\n" +
 	"\x17compaction_check_age_ms\x18\x0e \x01(\x03H\x01R\x14compactionCheckAgeMs\x88\x01\x01\x12#\n" +
-	"\runtimed_count\x18\x0f \x01(\x03R\funtimedCountB\x0f\n" +
+	"\runtimed_count\x18\x0f \x01(\x03R\funtimedCount\x12)\n" +
+	"\x10open_transaction\x18\x10 \x01(\bR\x0fopenTransactionB\x0f\n" +
 	"\r_staleness_msB\x1a\n" +
 	"\x18_compaction_check_age_ms\"\xbc\x02\n" +
 	"\x14ResolveOffsetRequest\x12\x16\n" +

@@ -88,18 +88,20 @@ class ExportRecordsResponse(_message.Message):
     def __init__(self, chunks: _Optional[_Iterable[_Union[ExportChunk, _Mapping]]] = ..., decoded: bool = ..., headers_filtered: bool = ..., undecodable_omitted_count: _Optional[int] = ..., event_time_applied: bool = ..., without_event_time_count: _Optional[int] = ..., without_event_time_example: _Optional[str] = ..., counts: _Optional[_Union[ExportCounts, _Mapping]] = ..., throttled_ms: _Optional[int] = ..., decode_settings_applied: bool = ...) -> None: ...
 
 class ExportCounts(_message.Message):
-    __slots__ = ("examined", "not_json", "json", "with_field", "outside_window")
+    __slots__ = ("examined", "not_json", "json", "with_field", "outside_window", "searched_as_bytes")
     EXAMINED_FIELD_NUMBER: _ClassVar[int]
     NOT_JSON_FIELD_NUMBER: _ClassVar[int]
     JSON_FIELD_NUMBER: _ClassVar[int]
     WITH_FIELD_FIELD_NUMBER: _ClassVar[int]
     OUTSIDE_WINDOW_FIELD_NUMBER: _ClassVar[int]
+    SEARCHED_AS_BYTES_FIELD_NUMBER: _ClassVar[int]
     examined: int
     not_json: int
     json: int
     with_field: _containers.RepeatedScalarFieldContainer[int]
     outside_window: int
-    def __init__(self, examined: _Optional[int] = ..., not_json: _Optional[int] = ..., json: _Optional[int] = ..., with_field: _Optional[_Iterable[int]] = ..., outside_window: _Optional[int] = ...) -> None: ...
+    searched_as_bytes: int
+    def __init__(self, examined: _Optional[int] = ..., not_json: _Optional[int] = ..., json: _Optional[int] = ..., with_field: _Optional[_Iterable[int]] = ..., outside_window: _Optional[int] = ..., searched_as_bytes: _Optional[int] = ...) -> None: ...
 
 class ExportChunk(_message.Message):
     __slots__ = ("range_index", "records", "next_offset", "last_leader_epoch")

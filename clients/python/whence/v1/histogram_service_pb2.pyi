@@ -126,11 +126,13 @@ class PartitionHistogram(_message.Message):
     def __init__(self, partition: _Optional[int] = ..., counts: _Optional[_Iterable[int]] = ..., unindexed_buckets: _Optional[int] = ..., unindexed: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., start_cut: bool = ..., untimed_count: _Optional[int] = ..., estimate: _Optional[_Union[PartitionEstimate, _Mapping]] = ...) -> None: ...
 
 class PartitionEstimate(_message.Message):
-    __slots__ = ("offsets", "partial_buckets", "first_timestamp_ms")
+    __slots__ = ("offsets", "partial_buckets", "first_timestamp_ms", "start_cut")
     OFFSETS_FIELD_NUMBER: _ClassVar[int]
     PARTIAL_BUCKETS_FIELD_NUMBER: _ClassVar[int]
     FIRST_TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    START_CUT_FIELD_NUMBER: _ClassVar[int]
     offsets: _common_pb2.OffsetRange
     partial_buckets: int
     first_timestamp_ms: int
-    def __init__(self, offsets: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., partial_buckets: _Optional[int] = ..., first_timestamp_ms: _Optional[int] = ...) -> None: ...
+    start_cut: bool
+    def __init__(self, offsets: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., partial_buckets: _Optional[int] = ..., first_timestamp_ms: _Optional[int] = ..., start_cut: bool = ...) -> None: ...

@@ -136,7 +136,7 @@ class ListTopicsResponse(_message.Message):
     def __init__(self, sources: _Optional[_Iterable[_Union[SourceInfo, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicSummary, _Mapping]]] = ..., refresh_problem: _Optional[str] = ...) -> None: ...
 
 class SourceInfo(_message.Message):
-    __slots__ = ("name", "kind", "ready", "warnings", "has_schema_registry", "downloads", "indexes_on_demand", "event_time")
+    __slots__ = ("name", "kind", "ready", "warnings", "has_schema_registry", "downloads", "indexes_on_demand", "bootstrap_servers", "index_start", "event_time")
     NAME_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
     READY_FIELD_NUMBER: _ClassVar[int]
@@ -144,6 +144,8 @@ class SourceInfo(_message.Message):
     HAS_SCHEMA_REGISTRY_FIELD_NUMBER: _ClassVar[int]
     DOWNLOADS_FIELD_NUMBER: _ClassVar[int]
     INDEXES_ON_DEMAND_FIELD_NUMBER: _ClassVar[int]
+    BOOTSTRAP_SERVERS_FIELD_NUMBER: _ClassVar[int]
+    INDEX_START_FIELD_NUMBER: _ClassVar[int]
     EVENT_TIME_FIELD_NUMBER: _ClassVar[int]
     name: str
     kind: SourceKind
@@ -152,8 +154,10 @@ class SourceInfo(_message.Message):
     has_schema_registry: bool
     downloads: _containers.RepeatedCompositeFieldContainer[DownloadVolume]
     indexes_on_demand: bool
+    bootstrap_servers: str
+    index_start: str
     event_time: str
-    def __init__(self, name: _Optional[str] = ..., kind: _Optional[_Union[SourceKind, str]] = ..., ready: bool = ..., warnings: _Optional[_Iterable[str]] = ..., has_schema_registry: bool = ..., downloads: _Optional[_Iterable[_Union[DownloadVolume, _Mapping]]] = ..., indexes_on_demand: bool = ..., event_time: _Optional[str] = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., kind: _Optional[_Union[SourceKind, str]] = ..., ready: bool = ..., warnings: _Optional[_Iterable[str]] = ..., has_schema_registry: bool = ..., downloads: _Optional[_Iterable[_Union[DownloadVolume, _Mapping]]] = ..., indexes_on_demand: bool = ..., bootstrap_servers: _Optional[str] = ..., index_start: _Optional[str] = ..., event_time: _Optional[str] = ...) -> None: ...
 
 class DownloadVolume(_message.Message):
     __slots__ = ("purpose", "last_day_bytes")

@@ -69,7 +69,7 @@ class MaxTimestampPosition(_message.Message):
     def __init__(self) -> None: ...
 
 class ResolveTimestampRequest(_message.Message):
-    __slots__ = ("source", "isolation_level", "allow_unusual_time", "queries", "local_only", "max_staleness_ms", "scan", "columnar", "accept_staleness_ms")
+    __slots__ = ("source", "isolation_level", "allow_unusual_time", "queries", "local_only", "max_staleness_ms", "scan", "columnar", "accept_staleness_ms", "no_index")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     ALLOW_UNUSUAL_TIME_FIELD_NUMBER: _ClassVar[int]
@@ -79,6 +79,7 @@ class ResolveTimestampRequest(_message.Message):
     SCAN_FIELD_NUMBER: _ClassVar[int]
     COLUMNAR_FIELD_NUMBER: _ClassVar[int]
     ACCEPT_STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
+    NO_INDEX_FIELD_NUMBER: _ClassVar[int]
     source: str
     isolation_level: _common_pb2.IsolationLevel
     allow_unusual_time: bool
@@ -88,7 +89,8 @@ class ResolveTimestampRequest(_message.Message):
     scan: _common_pb2.ScanOptions
     columnar: bool
     accept_staleness_ms: int
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: bool = ..., queries: _Optional[_Iterable[_Union[TimestampQuery, _Mapping]]] = ..., local_only: bool = ..., max_staleness_ms: _Optional[int] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., columnar: bool = ..., accept_staleness_ms: _Optional[int] = ...) -> None: ...
+    no_index: bool
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: bool = ..., queries: _Optional[_Iterable[_Union[TimestampQuery, _Mapping]]] = ..., local_only: bool = ..., max_staleness_ms: _Optional[int] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., columnar: bool = ..., accept_staleness_ms: _Optional[int] = ..., no_index: bool = ...) -> None: ...
 
 class TimestampQuery(_message.Message):
     __slots__ = ("topic", "partitions", "position", "expect_partition_count")
@@ -415,7 +417,7 @@ class WindowQueryResult(_message.Message):
     def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[WindowAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., partition_list_age_ms: _Optional[int] = ...) -> None: ...
 
 class WindowAnswer(_message.Message):
-    __slots__ = ("partition", "outcome", "range", "record_count", "outside_count", "first_record", "last_record", "bounds", "start_cut", "origin", "staleness_ms", "error", "bounded", "compaction_check_age_ms", "untimed_count")
+    __slots__ = ("partition", "outcome", "range", "record_count", "outside_count", "first_record", "last_record", "bounds", "start_cut", "origin", "staleness_ms", "error", "bounded", "compaction_check_age_ms", "untimed_count", "open_transaction")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     RANGE_FIELD_NUMBER: _ClassVar[int]
@@ -431,6 +433,7 @@ class WindowAnswer(_message.Message):
     BOUNDED_FIELD_NUMBER: _ClassVar[int]
     COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     UNTIMED_COUNT_FIELD_NUMBER: _ClassVar[int]
+    OPEN_TRANSACTION_FIELD_NUMBER: _ClassVar[int]
     partition: int
     outcome: _common_pb2.Outcome
     range: _common_pb2.OffsetRange
@@ -446,7 +449,8 @@ class WindowAnswer(_message.Message):
     bounded: _common_pb2.BoundedResult
     compaction_check_age_ms: int
     untimed_count: int
-    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., record_count: _Optional[int] = ..., outside_count: _Optional[int] = ..., first_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., last_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., start_cut: bool = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., untimed_count: _Optional[int] = ...) -> None: ...
+    open_transaction: bool
+    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., record_count: _Optional[int] = ..., outside_count: _Optional[int] = ..., first_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., last_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., start_cut: bool = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., untimed_count: _Optional[int] = ..., open_transaction: bool = ...) -> None: ...
 
 class ResolveOffsetRequest(_message.Message):
     __slots__ = ("source", "isolation_level", "queries", "local_only", "scan", "accept_staleness_ms")

@@ -62,7 +62,15 @@ final class BoundedResults {
             + (countsUnknown ? " Some counts are unknown." : "")
             + (atMaxLateness && !countsUnknown
                 ? ""
-                : " Use --exact to finish the scan, or raise --scan-budget."));
+                : " Use --exact to finish the scan, or raise --scan-budget."
+                    + latenessHint(output)));
+  }
+
+  private static String latenessHint(OutputOptions output) {
+    var option = output.commandSpec().findOption("--max-lateness");
+    return option == null || option.getValue() != null
+        ? ""
+        : " --max-lateness 5m searches only five minutes past the window.";
   }
 
   private static long unsearchedOffsets(BoundedResult bounded) {

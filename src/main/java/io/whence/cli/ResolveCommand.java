@@ -17,6 +17,7 @@ import io.whence.cli.output.SeekOffsets;
 import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.ErrorReason;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
@@ -76,8 +77,9 @@ final class ResolveCommand implements Callable<Integer> {
   }
 
   /**
-   * Sends the lookup. If the server used an outdated partition list, repeats the lookup with {@code
-   * max_staleness_ms}, which makes the server refresh the list first.
+   * Sends the lookup. If the server used an outdated partition list or does not know a topic yet,
+   * repeats the lookup with {@code max_staleness_ms}, which makes the server refresh the list
+   * first.
    */
   private ResolveTimestampResponse resolve(Client client, ResolveTimestampRequest request) {
     ResolveTimestampResponse firstResponse = client.resolver(r -> r.resolveTimestamp(request));
@@ -85,7 +87,9 @@ final class ResolveCommand implements Callable<Integer> {
         firstResponse.getResultsList().stream()
             .filter(result -> request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0)
             .filter(
-                result -> result.getPartitionListAgeMs() > StalenessNotes.MAX_PARTITION_LIST_AGE_MS)
+                result ->
+                    result.getPartitionListAgeMs() > StalenessNotes.MAX_PARTITION_LIST_AGE_MS
+                        || result.getError().getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC)
             .toList();
     if (outdatedResults.isEmpty()) {
       return firstResponse;

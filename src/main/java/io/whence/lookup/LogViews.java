@@ -247,6 +247,12 @@ final class LogViews {
     return view;
   }
 
+  /** Returns the start of the index that a failed lookup requested, or {@link Long#MAX_VALUE}. */
+  long requiredIndexStartMs(String topic) {
+    IndexMiss miss = reportedMisses.get(topic);
+    return miss != null && miss.neededIndex() ? miss.fromMs() : Long.MAX_VALUE;
+  }
+
   long peerCompactionCheckAgeMs(TopicPartition partition) {
     return rounds.peers().compactionCheckAgeMs(reads, partition);
   }

@@ -161,10 +161,15 @@ public final class PartitionLookups {
     return run.confirm()
         .chain(() -> views().resolveAll(run.searchInMemory(), run::searchInView))
         .invoke(this::requestIndexes)
+        .call(() -> run.notices.estimate(views(), options.brokerWait()))
         .map(
             fullSearchResults ->
                 new LookupResults<>(
-                    keys, partitionOf, this, run.inMemoryResults, fullSearchResults));
+                    keys,
+                    partitionOf,
+                    this,
+                    run.inMemoryResults,
+                    key -> run.result(key, fullSearchResults)));
   }
 
   /**
@@ -211,6 +216,7 @@ public final class PartitionLookups {
     private final FreshnessRule<K, T> rule;
     private final Search<K, T> search;
     private final List<@Nullable T> inMemoryResults;
+    private final IndexingNotices notices = new IndexingNotices();
 
     Run(
         List<K> keys,
@@ -340,6 +346,14 @@ public final class PartitionLookups {
       }
     }
 
+    T result(K key, Function<K, T> results) {
+      try {
+        return results.apply(key);
+      } catch (WhenceException e) {
+        throw notices.addTo(e);
+      }
+    }
+
     T searchInView(K key) {
       TopicPartition partition = partitionOf.apply(key);
       PartitionAccess access = access(partition, rule.isAlways());
@@ -350,6 +364,7 @@ public final class PartitionLookups {
       try {
         result = search.search(key, access);
       } catch (WhenceException e) {
+        notices.onFailure(partition, e);
         throw topic(partition.topic()).translateFailure(e);
       }
       if (rule.needsLogEnd(key, result)) {

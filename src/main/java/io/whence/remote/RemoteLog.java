@@ -34,6 +34,9 @@ public final class RemoteLog {
    */
   static final int MAX_TIMESTAMPS = 256;
 
+  /** The additional timestamps whose offsets only prioritize scans. */
+  private static final int MAX_HINTS = 32;
+
   /**
    * The maximum number of probes per partition. A probe is a small fetch that locates one record.
    */
@@ -50,7 +53,7 @@ public final class RemoteLog {
 
   private static final Comparator<Scan> PRIORITY =
       Comparator.comparing((Scan scan) -> !scan.isExemptFromBudget())
-          .thenComparing(scan -> scan.spec().purpose())
+          .thenComparing(Scan::priority)
           .thenComparingLong(Scan::position);
 
   private final RemoteReads request;
@@ -58,6 +61,7 @@ public final class RemoteLog {
   private final Brokers.Target target;
   private final Map<Long, Brokers.ListedOffset> listedOffsets = new HashMap<>();
   private final Set<Long> pendingTimestamps = new LinkedHashSet<>();
+  private final Set<Long> hintTimestamps = new HashSet<>();
   private final Map<Scan.Spec, Scan> scans = new LinkedHashMap<>();
 
   /**
@@ -125,11 +129,21 @@ public final class RemoteLog {
       return result;
     }
     if (!pendingTimestamps.contains(timestampMs)
-        && listedOffsets.size() + pendingTimestamps.size() >= MAX_TIMESTAMPS) {
+        && listedOffsets.size() + pendingTimestamps.size()
+            >= MAX_TIMESTAMPS + hintTimestamps.size()) {
       throw limitExceeded(MAX_TIMESTAMPS + " ListOffsets requests");
     }
     pendingTimestamps.add(timestampMs);
     throw pendingOrFailure(() -> listedOffsets.containsKey(timestampMs));
+  }
+
+  /** Returns the offset of a time, or 0 if the request has used all of its hints. */
+  long offsetHint(long timestampMs) {
+    if (hintTimestamps.size() < MAX_HINTS) {
+      hintTimestamps.add(timestampMs);
+    }
+    long offset = hintTimestamps.contains(timestampMs) ? listOffset(timestampMs).offset() : 0;
+    return offset < 0 ? bounds().endOffset() : offset;
   }
 
   /** Returns a scan once it has completed or stopped. The range is clamped to the bounds. */
@@ -162,14 +176,16 @@ public final class RemoteLog {
   Scan scanLogStart() {
     long start = bounds().logStartOffset();
     minFetchBytes = Math.max(minFetchBytes, SAMPLE_FETCH_BYTES);
-    long end = start + LogStartSample.OFFSETS;
+    return probeWithoutBudget(
+        Scan.Purpose.PROBE, start, start + LogStartSample.OFFSETS, TimeFilter.ANY);
+  }
+
+  /** Returns a probe once it has completed or used the fetches that are exempt from the budget. */
+  Scan probeWithoutBudget(Scan.Purpose purpose, long from, long to, TimeFilter filter) {
     // The horizon stops nothing, but distinguishes this scan from a probe of the same offsets.
-    Scan.Horizon horizon = new Scan.Horizon(Long.MAX_VALUE, end);
-    scans
-        .computeIfAbsent(
-            spec(Scan.Purpose.PROBE, start, end, TimeFilter.ANY, horizon), this::startScan)
-        .forbidBudget();
-    return scan(Scan.Purpose.PROBE, start, end, TimeFilter.ANY, horizon);
+    Scan.Horizon horizon = new Scan.Horizon(Long.MAX_VALUE, to);
+    scans.computeIfAbsent(spec(purpose, from, to, filter, horizon), this::startScan).forbidBudget();
+    return scan(purpose, from, to, filter, horizon);
   }
 
   /**
@@ -185,6 +201,20 @@ public final class RemoteLog {
       passiveScans.add(scan);
       passFetchedRecordsTo(scan);
     }
+  }
+
+  /**
+   * Starts a search for late records without waiting for it, so that it reuses the last fetch and
+   * can run before the counts.
+   *
+   * @param skewEnd the offset up to which ordinary clock skew can place matches
+   */
+  void startLateSearch(long from, long skewEnd, TimeFilter filter, Scan.Horizon horizon) {
+    Scan scan =
+        scans.computeIfAbsent(
+            spec(Scan.Purpose.SEARCH, from, Long.MAX_VALUE, filter, horizon),
+            spec -> startScan(spec).prioritizeUpTo(skewEnd));
+    passFetchedRecordsTo(scan);
   }
 
   private Scan.Spec spec(

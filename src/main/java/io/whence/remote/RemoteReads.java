@@ -3,13 +3,16 @@ package io.whence.remote;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
+import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.record.RecordCursor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * that the client request may fetch is its <i>scan budget</i>.
  *
  * <p><i>Probes</i>, the short scans that locate a single record, run first because they determine
- * the offsets in the response. Scans that count records come next, and searches for late
- * (out-of-order) records come last. These last two kinds of scan continue only while their
- * estimated size fits the remaining budget. Not thread-safe.
+ * the offsets in the response. Next come the searches for late (out-of-order) records just past a
+ * window, then the scans that count records, and then the rest of those searches. These last two
+ * kinds of scan continue only while their estimated size fits the remaining budget. Not
+ * thread-safe.
  */
 public final class RemoteReads {
   static final int MAX_ROUND_BYTES = 16 << 20;
@@ -53,6 +57,7 @@ public final class RemoteReads {
   private final Cancellation cancellation;
   private final RecordCursor cursor = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private final List<RemoteLog> logs = new ArrayList<>();
+  private final Set<TopicPartition> partitions = new HashSet<>();
   private final long startNanos = System.nanoTime();
   private final long availableNanos;
   private final long budget;
@@ -78,7 +83,7 @@ public final class RemoteReads {
     }
 
     Scan.Purpose purpose() {
-      return scan.spec().purpose();
+      return scan.priority();
     }
   }
 
@@ -98,6 +103,7 @@ public final class RemoteReads {
   public RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
     RemoteLog log = new RemoteLog(this, brokers, target, bounds);
     logs.add(log);
+    partitions.add(target.partition());
     return log;
   }
 
@@ -134,11 +140,8 @@ public final class RemoteReads {
     long timeoutNanos =
         Math.min(sourceLimits.maxWait().toNanos(), cancellation.remainingNanos() / 3 * 2);
     Round round = new Round(Duration.ofNanos(Math.max(1, timeoutNanos)));
-    List<PendingScan> pendingScans = new ArrayList<>();
-    for (RemoteLog log : logs) {
-      log.planLookups(round);
-      log.nextScan().ifPresent(scan -> pendingScans.add(new PendingScan(log, scan)));
-    }
+    logs.forEach(log -> log.planLookups(round));
+    List<PendingScan> pendingScans = pendingScans();
     addFetches(round, selectProbes(pendingScans), roundBytes);
     if (round.isEmpty() && !pendingScans.isEmpty()) {
       Scan.Purpose purposeToRun =
@@ -158,6 +161,25 @@ public final class RemoteReads {
     return sourceLimits.memory().tryAcquire(round.requestedBytes())
         ? Optional.of(round)
         : Optional.empty();
+  }
+
+  /**
+   * Returns each log's next scan. If ordinary clock skew spans more than the remaining budget,
+   * searches keep their priority only while they find matches.
+   */
+  private List<PendingScan> pendingScans() {
+    List<PendingScan> nearby =
+        nextScans().filter(pending -> pending.purpose() == Scan.Purpose.NEARBY).toList();
+    if (nearby.stream().mapToDouble(PendingScan::estimatedBytes).sum()
+        > (double) (budget - spentBytes)) {
+      nearby.forEach(pending -> pending.scan().prioritizeUpTo(0));
+    }
+    return nextScans().toList();
+  }
+
+  private Stream<PendingScan> nextScans() {
+    return logs.stream()
+        .flatMap(log -> log.nextScan().map(scan -> new PendingScan(log, scan)).stream());
   }
 
   /**
@@ -204,8 +226,8 @@ public final class RemoteReads {
    */
   private long remainingGuaranteedBytes(Scan.Purpose purpose) {
     return switch (purpose) {
-      case FIRST, PROBE -> budget - spentBytes;
-      case COUNT -> budget / GUARANTEED_COUNT_BUDGET_DIVISOR + 1 - spentBytes;
+      case FIRST, PROBE, NEARBY -> budget - spentBytes;
+      case COUNT -> budget / GUARANTEED_COUNT_BUDGET_DIVISOR + 1 - (spentBytes - searchedBytes);
       // A client that resumes a search intends to finish it in later requests.
       case SEARCH ->
           limits.resumed() == null
@@ -267,7 +289,7 @@ public final class RemoteReads {
     for (int i = 0; i < pendingScans.size() && remainingBytes > 0; i++) {
       PendingScan pending = pendingScans.get(i);
       int bytes = pending.log().minFetchBytes();
-      if (pending.scan().isExemptFromBudget() && logs.size() <= MAX_FRUGAL_PARTITIONS) {
+      if (pending.scan().isExemptFromBudget() && partitions.size() <= MAX_FRUGAL_PARTITIONS) {
         bytes = pending.log().frugalFetchBytes();
       } else if (!pending.scan().isExemptFromBudget()) {
         int share =

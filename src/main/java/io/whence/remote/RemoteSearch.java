@@ -1,5 +1,6 @@
 package io.whence.remote;
 
+import com.google.common.math.LongMath;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.LogStartSample;
@@ -11,6 +12,7 @@ import io.whence.model.RecordStamp;
 import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.WhenceException;
+import io.whence.time.ClockSkew;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -224,6 +226,13 @@ public final class RemoteSearch {
     return sample;
   }
 
+  /** Returns false if a probe shows that no record from this offset on is in the window. */
+  public boolean mayHaveRecordIn(TimeWindow window, long fromOffset) {
+    TimeFilter filter = new TimeFilter(window.fromMs(), window.toMs() - 1);
+    Scan probe = log.probeWithoutBudget(Scan.Purpose.FIRST, fromOffset, end(), filter);
+    return !probe.isComplete() || probe.summary().matchCount() > 0;
+  }
+
   /** Summarizes {@code [from, to)}, or fails if the scan stops early. */
   public RecordSummary summarize(long from, long to) {
     return requireComplete(log.scan(Scan.Purpose.COUNT, from, to, TimeFilter.ANY));
@@ -234,7 +243,9 @@ public final class RemoteSearch {
       return new Bounded<>(Optional.empty(), null);
     }
     TimeFilter filter = new TimeFilter(0, timestampMs);
+    long skewEnd = skewEnd(LongMath.saturatedAdd(timestampMs, 1));
     long splitOffset = timestampMs == Long.MAX_VALUE ? end() : offsetAtOrAfter(timestampMs + 1);
+    startLateSearch(splitOffset, skewEnd, filter, Scan.Horizon.NONE);
     Optional<RecordStamp> inOrder = lastBefore(splitOffset, filter);
     Scan lateSearch = searchLateRecords(splitOffset, filter, Scan.Horizon.NONE);
     return new Bounded<>(
@@ -255,6 +266,7 @@ public final class RemoteSearch {
     // fetch the same batches again.
     long expectedSplitOffset = log.limits().allowBounded() ? lowerBound(window.toMs()) : 0;
     Scan.Horizon horizon = horizon(window);
+    long skewEnd = skewEnd(window.toMs());
     Optional<RecordStamp> first = firstAtOrAfter(0, window.fromMs());
     long start = first.map(RecordStamp::offset).orElse(end());
     if (!resumed && start < expectedSplitOffset) {
@@ -264,6 +276,7 @@ public final class RemoteSearch {
     // If the client accepts an inexact result, split the scan at the first record after the window.
     // The offsets before the split are needed only for the record counts.
     long splitOffset = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
+    startLateSearch(splitOffset, skewEnd, filter, horizon);
     Optional<RecordStamp> last = lastMatchInRange(start, splitOffset, filter);
     Scan inOrder =
         log.scan(resumed ? Scan.Purpose.SEARCH : Scan.Purpose.COUNT, start, splitOffset, filter);
@@ -306,6 +319,19 @@ public final class RemoteSearch {
     return firstAtOrAfter(0, timestampMs).map(RecordStamp::offset).orElse(end());
   }
 
+  /** Returns the offset up to which ordinary clock skew can place records older than a time. */
+  private long skewEnd(long timestampMs) {
+    return log.limits().allowBounded() && allowsOptionalScans() && lowerBound(timestampMs) < end()
+        ? log.offsetHint(LongMath.saturatedAdd(timestampMs, ClockSkew.ORDINARY_MS))
+        : 0;
+  }
+
+  private void startLateSearch(long from, long skewEnd, TimeFilter filter, Scan.Horizon horizon) {
+    if (log.limits().allowBounded()) {
+      log.startLateSearch(from, skewEnd, filter, horizon);
+    }
+  }
+
   private Scan searchLateRecords(long from, TimeFilter filter, Scan.Horizon horizon) {
     if (log.limits().allowBounded()) {
       return log.scan(Scan.Purpose.SEARCH, from, end(), filter, horizon);
@@ -336,7 +362,7 @@ public final class RemoteSearch {
           unindexedReason,
           "needs a scan of offsets that are not indexed, but "
               + scan.stopReason()
-              + ". Raise scan.max_bytes, set scan.allow_bounded for a window or at_or_before, or index this range with the source's start setting",
+              + ". Raise the scan budget (scan.max_bytes), allow a bounded window or at_or_before (scan.allow_bounded), or index this range with the source's start setting",
           "first_offset",
           end(),
           UNSCANNED_OFFSETS_KEY,

@@ -16,11 +16,15 @@ final class Scan {
    */
   private static final int BUDGET_EXEMPT_FETCHES = 3;
 
+  /** How far a search for late records keeps its priority without finding any. */
+  private static final int MIN_NEARBY_OFFSETS = 16;
+
   private final Spec spec;
   private final RecordSummary summary;
   private final LogStartSample sample = new LogStartSample();
   private long position;
   private int fetchCount;
+  private long skewEnd = -1;
   private boolean reachedHorizon;
   private boolean mayUseBudget = true;
   private @Nullable String stopReason;
@@ -33,6 +37,8 @@ final class Scan {
     FIRST,
     /** A probe that reads all of a short offset range, to find the last match in it. */
     PROBE,
+    /** The priority of a {@link #SEARCH} in the offsets that probably have matches. */
+    NEARBY,
     /** A count of records, whose result is usable only if the scan completes. */
     COUNT,
     /** A search for out-of-order records. Its result is usable even if the scan stops early. */
@@ -80,12 +86,31 @@ final class Scan {
     return Math.max(0, spec.to() - position);
   }
 
-  /** Returns how many offsets probably remain before the scan completes or reaches its horizon. */
+  /** Returns how many offsets probably remain before the scan ends or loses priority. */
   long expectedOffsets() {
+    if (priority() == Purpose.NEARBY) {
+      return nearbyEnd() - position;
+    }
     long offsetsToHorizon = spec.horizon().minOffset() - position;
     return offsetsToHorizon < 0
         ? remainingOffsets()
         : Math.min(remainingOffsets(), offsetsToHorizon);
+  }
+
+  /** Gives a search priority up to an offset, and up to twice the distance of its last match. */
+  Scan prioritizeUpTo(long offset) {
+    skewEnd = offset;
+    return this;
+  }
+
+  Purpose priority() {
+    return skewEnd >= 0 && position < nearbyEnd() ? Purpose.NEARBY : spec.purpose();
+  }
+
+  private long nearbyEnd() {
+    long distance = summary.lastMatch().map(last -> last.offset() - spec.from()).orElse(0L);
+    long end = Math.max(skewEnd, spec.from() + 2 * distance + MIN_NEARBY_OFFSETS);
+    return Math.min(end, Math.min(spec.to(), spec.horizon().minOffset()));
   }
 
   boolean reachedHorizon() {

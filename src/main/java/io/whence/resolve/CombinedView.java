@@ -130,6 +130,26 @@ public final class CombinedView implements LogView {
   }
 
   @Override
+  public void prepareRecordCheck(TimeWindow window) {
+    // Read the high watermark before the last stable offset, or new records would seem unstable.
+    var unused = bounds();
+  }
+
+  @Override
+  public boolean mayHaveRecordIn(TimeWindow window, long fromOffset) {
+    if (remote != null && remote.mayHaveRecordIn(window, fromOffset)) {
+      return true;
+    }
+    if (local == null) {
+      return false;
+    }
+    long from = remote == null ? fromOffset : Math.max(fromOffset, local.firstOffset());
+    IndexSearch index = new IndexSearch(local, isolation, cancellation);
+    return !index.isReadable(from, local.endOffset(isolation))
+        || index.lastIn(window).filter(last -> last.offset() >= from).isPresent();
+  }
+
+  @Override
   public Histogram histogram(TimeBuckets buckets) {
     Histogram result =
         local == null

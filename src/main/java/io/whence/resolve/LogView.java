@@ -49,6 +49,12 @@ public interface LogView {
 
   Bounded<WindowResolution> resolveWindow(PartitionResolver resolver, TimeWindow window);
 
+  /** Requests what {@link #mayHaveRecordIn} needs. Call it before the partition's other lookups. */
+  void prepareRecordCheck(TimeWindow window);
+
+  /** Returns false if no record from this offset on is in the window. Uses no scan budget. */
+  boolean mayHaveRecordIn(TimeWindow window, long fromOffset);
+
   OffsetResolution resolveOffset(PartitionResolver resolver, long offset);
 
   /**

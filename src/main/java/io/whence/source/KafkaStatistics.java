@@ -27,6 +27,13 @@ public interface KafkaStatistics {
    */
   Map<DownloadPurpose, Long> lastDayBytes();
 
+  /** The cluster's address and the source's {@code start} setting, for display. */
+  record Settings(String bootstrapServers, String start) {
+    public static final Settings HIDDEN = new Settings("", "");
+  }
+
+  Settings settings();
+
   /** Returns whether a topic is indexed or queued for indexing, on this or another Whence node. */
   boolean isIndexed(String topic);
 

@@ -44,11 +44,11 @@ class LayerRules {
       log.leader: log.segment
       log.follower: log.segment
       log.archive: log
-      remote: record
+      remote: record time
       resolve: log remote
       cluster: model
       source: cluster decode log.leader log.preload resolve
-      lookup: source
+      lookup: source text
       source.embedded: source
       source.archive: source log.archive
       kafka: model text

@@ -56,7 +56,7 @@ class HealthOutputTest extends CommandFixture {
 
     assertThat(out.toString())
         .contains("≥~1 │▒\n", " ~60 │▒▒", " 30 │██", "    │ future", "≥~91")
-        .contains("is compacted", "--estimate-tiered");
+        .contains("is compacted", "--estimate-tiered", "where they were appended");
     assertThat(server.requests(GetHistogramRequest.class))
         .allMatch(GetHistogramRequest::getEstimate)
         .extracting(GetHistogramRequest::getLocalOnly)

@@ -132,12 +132,25 @@ class PeerRoutingTest {
     IsolationLevel isolation = IsolationLevel.values()[random.nextInt(2)];
     long time = Math.max(0, Math.min(record.timestampMs(), 1L << 50)) + random.nextInt(2);
     checkViews(log.oracle(), isolation, time, record.offset());
+    checkOpenTransaction(log.oracle(), new TimeWindow(time, time + 50));
     return compareAll(entry, isolation, time, record.offset())
         + compareAll(
             cluster.node(random.nextInt(3)),
             isolation,
             T + random.nextInt(300),
             random.nextInt(120));
+  }
+
+  private void checkOpenTransaction(BruteForce oracle, TimeWindow window) {
+    long stableEnd = oracle.bounds(IsolationLevel.READ_COMMITTED).endOffset();
+    String request =
+        "source: 'a' isolation_level: ISOLATION_LEVEL_READ_COMMITTED allow_unusual_time: true queries {topic: 't' partitions: 0 from {epoch_ms: %d} to {epoch_ms: %d}}"
+            .formatted(window.fromMs(), window.toMs());
+    assertThat(assertSameAsStandalone(entry, "ResolveWindow", request).contains("open_transaction"))
+        .isEqualTo(
+            oracle.visible(IsolationLevel.READ_UNCOMMITTED).stream()
+                .anyMatch(
+                    each -> each.offset() >= stableEnd && window.contains(each.timestampMs())));
   }
 
   private void checkViews(BruteForce oracle, IsolationLevel isolation, long time, long offset) {

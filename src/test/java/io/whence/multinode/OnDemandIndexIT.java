@@ -176,8 +176,19 @@ class OnDemandIndexIT {
     assertThat(topic.isStarted()).isFalse();
 
     assertThat(topic.call("ResolveWindow", window + "scan {max_bytes: 0}"))
-        .contains("NOT_FOLLOWED");
+        .contains("NOT_FOLLOWED")
+        .containsPattern("indexing has started \\(about [0-9.]+ .B to download\\)\\. Retry")
+        .contains("index_bytes");
     assertThat(topic.isStarted()).isTrue();
+  }
+
+  @Test
+  void timestampLookupWithNoIndex_startsNoIndex() {
+    TopicCalls topic = topic("kafka", "browsed", 1, 10);
+    for (int i = 0; i < 25; i++) {
+      assertThat(topic.lookUp(5, "no_index: true")).contains(" offset: 5 ");
+    }
+    assertThat(topic.isStarted()).isFalse();
   }
 
   @Test

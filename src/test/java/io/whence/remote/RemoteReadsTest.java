@@ -23,15 +23,20 @@ import io.whence.resolve.LogResolver;
 import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.Seeds;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RemoteReadsTest {
   private static final long T = 1_700_000_000_000L;
@@ -120,6 +125,41 @@ class RemoteReadsTest {
     // The windows hold 1.6 MB. The search for late records cannot finish within the budget, so it
     // stops early.
     assertThat(broker.fetchedBytes).isLessThan(3_000_000L);
+  }
+
+  /** Each partition has 15 records of 1 kB a second, and the windows hold 27 MB. */
+  @ParameterizedTest
+  @CsvSource({"4000, 3, 15", "4000, 3, 500", "9000, 40, 15", "30000, 2, 15"})
+  void boundedWindowWithClockSkew_hasTheExactOffsets(long skewMs, int oneIn, int batchSize) {
+    Random random = Seeds.random();
+    List<byte[]> batches = new ArrayList<>();
+    for (long base = 0; base < 24_000; base += batchSize) {
+      BatchBuilder batch = BatchBuilder.batch(base);
+      for (long offset = base; offset < base + batchSize; offset++) {
+        long timeMs = T + offset * 66 - (offset % oneIn == 0 ? skewMs : 0);
+        batch.record(new SourceRecord(timeMs, null, new byte[1000], List.of()));
+      }
+      batches.add(batch.build());
+    }
+    FakeBrokers skewed = new FakeBrokers(List.of(batches), 0);
+    List<TopicPartition> six = ALL.subList(0, 6);
+    for (int i = 0; i < 10; i++) {
+      long fromMs = T + random.nextInt(200_000);
+      TimeWindow window = new TimeWindow(fromMs, fromMs + 300_000);
+      ScanLimits limits = new ScanLimits(OptionalLong.of(8 << 20), true, null);
+      skewed.fetchedBytes = 0;
+      var found =
+          ViewOracle.run(
+              new UnindexedSource(skewed, 6, null),
+              six,
+              LEVEL,
+              limits,
+              log -> log.resolveWindow(new LogResolver(), window));
+      assertThat(six.stream().map(found).map(result -> result.value().range()))
+          .containsOnly(skewed.oracle().resolveWindow(window, LEVEL).range());
+      assertThat(six.stream().map(found).map(Bounded::remainder)).doesNotContainNull();
+      assertThat(skewed.fetchedBytes).isLessThan(20_000_000);
+    }
   }
 
   @Test

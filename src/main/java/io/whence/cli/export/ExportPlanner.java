@@ -4,6 +4,7 @@ import com.google.common.math.LongMath;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.output.BadInputException;
+import io.whence.time.ClockSkew;
 import io.whence.v1.ExportRange;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.LatestPosition;
@@ -100,6 +101,9 @@ final class ExportPlanner {
   private ExportPlan resolveWidenedWindow() throws InterruptedException {
     OptionalLong latenessMs = search.lateness.millis();
     boolean unindexedEventTime = selectsByUnindexedTime();
+    if (search.allowBounded && latenessMs.isEmpty() && !unindexedEventTime) {
+      latenessMs = OptionalLong.of(ClockSkew.ORDINARY_MS);
+    }
     ResolveWindowRequest.Builder widened = request.toBuilder();
     WindowQueryResult window = null;
     if (unindexedEventTime || latenessMs.isPresent()) {

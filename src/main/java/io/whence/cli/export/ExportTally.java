@@ -18,6 +18,7 @@ final class ExportTally {
   private long outsideWindow;
   private long json;
   private long notJson;
+  private long searchedAsBytes;
   private long undecodable;
   private long withoutEventTime;
   private String withoutEventTimeExample = "";
@@ -39,6 +40,7 @@ final class ExportTally {
     outsideWindow += counts.getOutsideWindow();
     json += counts.getJson();
     notJson += counts.getNotJson();
+    searchedAsBytes += counts.getSearchedAsBytes();
     for (int i = 0; i < counts.getWithFieldCount(); i++) {
       if (counts.getWithField(i) > 0) {
         foundFields.add(i);
@@ -80,6 +82,12 @@ final class ExportTally {
           "matches may be missing: "
               + Plurals.count(undecodable, "record")
               + " could not be decoded; to see why, export with --decode and no filter");
+    }
+    if (searchedAsBytes > 0) {
+      output.warn(
+          "matches may be missing: searched "
+              + Plurals.count(searchedAsBytes, "record")
+              + " with a schema ID as bytes; add --decode");
     }
     if (notJson > 0) {
       output.warn(

@@ -25,7 +25,7 @@ final class SearchOptions {
   @Option(
       names = "--allow-bounded",
       description =
-          "If the topic is not indexed, do not search the rest of the log for out-of-order records.")
+          "If the topic is not indexed, search for out-of-order records only 10 seconds past the window.")
   boolean allowBounded;
 
   /**

@@ -217,7 +217,7 @@ public final class Selection {
       output.warn(
           "bounded result: "
               + plan.describeSize(plan.skippedRanges)
-              + " not searched for late records");
+              + " not searched for late records; --max-lateness sets how far to search");
     } else if (plan.unindexedEventTime
         && !plan.hasNoTimeLimits()
         && search.lateness.millis().isEmpty()) {

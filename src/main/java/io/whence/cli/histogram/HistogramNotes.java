@@ -74,7 +74,8 @@ record HistogramNotes(GetHistogramResponse response, OutputOptions output) {
           (output.isTable() ? "Counts marked ~ are" : "Counts are")
               + " estimated from the offsets of "
               + estimated
-              + ". 'whence window' can count one period exactly.");
+              + ", so late records count where they were appended."
+              + " 'whence window' can count one period exactly.");
     }
     if (response.getEstimate().getWidened()) {
       output.note(
@@ -112,6 +113,9 @@ record HistogramNotes(GetHistogramResponse response, OutputOptions output) {
   }
 
   private static boolean mayLackDeletedRecords(PartitionHistogram partition) {
+    if (partition.getEstimate().hasStartCut()) {
+      return partition.getEstimate().getStartCut();
+    }
     long logStart = partition.getBounds().getLogStartOffset();
     if (partition.getUnindexedBuckets() > 0) {
       return logStart > 0 && partition.getEstimate().getOffsets().getStartOffset() == logStart;

@@ -46,10 +46,14 @@ record ErrorAdvice(CommandSpec command) {
   private Optional<String> remedy(String reason, Map<String, String> metadata) {
     if (metadata.containsKey("unscanned_offsets") && command.findOption("--scan-budget") != null) {
       OptionSpec exact = command.findOption("--exact");
-      return Optional.of(
+      String remedy =
           exact != null && !Boolean.TRUE.equals(exact.getValue())
               ? "use --exact to finish the scan, or raise --scan-budget"
-              : "raise --scan-budget" + (isServerless() ? "" : ", or index this range"));
+              : "raise --scan-budget" + (isServerless() ? "" : ", or index this range");
+      return Optional.of(
+          (metadata.containsKey("indexing") ? "retry later, " : "")
+              + remedy
+              + (command.findOption("--max-lateness") == null ? "" : "; --max-lateness limits it"));
     }
     // The CLI has no options for local_only and max_staleness_ms.
     if (metadata.containsKey("max_staleness_ms")) {

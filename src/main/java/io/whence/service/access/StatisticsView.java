@@ -55,4 +55,9 @@ record StatisticsView(String source, KafkaStatistics statistics, CallAccess acce
   private boolean isVisible(String topic) {
     return access.allows(Permission.LOOKUP, Resource.topic(source, topic));
   }
+
+  @Override
+  public Settings settings() {
+    return access.canSeeAll(Resource.Type.TOPIC, source) ? statistics.settings() : Settings.HIDDEN;
+  }
 }

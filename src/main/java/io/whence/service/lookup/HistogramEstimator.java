@@ -229,9 +229,11 @@ final class HistogramEstimator {
     for (int bucket = 0; bucket < result.counts().length; bucket++) {
       sum.setCounts(bucket, indexed.getCounts(bucket) + result.counts()[bucket]);
     }
+    long logStart = indexed.getBounds().getLogStartOffset();
     PartitionEstimate.Builder estimate =
         sum.getEstimateBuilder()
             .setOffsets(Protos.range(result.offsets()))
+            .setStartCut(logStart > 0 && result.offsets().startOffset() == logStart)
             .setPartialBuckets(result.tieredBuckets());
     result.firstTimestampMs().ifPresent(estimate::setFirstTimestampMs);
     return sum.build();

@@ -130,7 +130,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
                 request.getAcceptStalenessMs(),
                 request.getLocalOnly()),
             /* background= */ false,
-            /* mayRequestIndexes= */ true);
+            /* mayRequestIndexes= */ !request.getNoIndex());
   }
 
   /**

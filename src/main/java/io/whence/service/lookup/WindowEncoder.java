@@ -8,7 +8,6 @@ import static io.whence.service.encoding.MessageBytes.writeVarintFieldUnlessZero
 import io.whence.model.RecordStamp;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
-import io.whence.remote.Bounded;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.encoding.MessageBytes;
 import io.whence.service.request.Protos;
@@ -37,6 +36,9 @@ final class WindowEncoder {
   private static final int MAX_ANSWER_BYTES = 24 * MessageBytes.MAX_VARINT_FIELD_BYTES;
 
   private static final int TYPICAL_ANSWER_BYTES = 80;
+
+  private static final WindowAnswer OPEN_TRANSACTION =
+      WindowAnswer.newBuilder().setOpenTransaction(true).build();
 
   private final MessageBytes out = new MessageBytes();
   private int resultStart;
@@ -73,19 +75,18 @@ final class WindowEncoder {
    * Writes the answer for one partition. The output is identical to that of the generated classes.
    */
   void writeAnswer(
-      int partition,
-      Bounded<WindowResolution> result,
-      long untimedCount,
-      long stalenessMs,
-      long compactionCheckAgeMs) {
+      int partition, WindowLookup.Result result, long stalenessMs, long compactionCheckAgeMs) {
     int bodyStart = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
-    writeAnswerFields(partition, result.value(), stalenessMs, bodyStart);
+    writeAnswerFields(partition, result.window().value(), stalenessMs, bodyStart);
     // The bounded field is set only if a scan stopped early and the result may be inexact.
-    ScanProtos.bounded(result)
+    ScanProtos.bounded(result.window())
         .ifPresent(bounded -> out.writeMessage(WindowAnswer.BOUNDED_FIELD_NUMBER, bounded));
     writeAgeIfPresent(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionCheckAgeMs);
     out.ensureCapacity(MessageBytes.MAX_VARINT_FIELD_BYTES);
-    out.writeVarintFieldUnlessZero(WindowAnswer.UNTIMED_COUNT_FIELD_NUMBER, untimedCount);
+    out.writeVarintFieldUnlessZero(WindowAnswer.UNTIMED_COUNT_FIELD_NUMBER, result.untimedCount());
+    if (result.isHeldBack()) {
+      out.writeFields(OPEN_TRANSACTION);
+    }
     out.endMessage(bodyStart);
   }
 

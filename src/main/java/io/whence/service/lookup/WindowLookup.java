@@ -52,12 +52,13 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
   /** Identifies the lookup of one time window in one partition. */
   record Key(TopicPartition partition, TimeWindow window) {}
 
-  /** A window and the number of the partition's records that match no window. */
-  record Result(Bounded<WindowResolution> window, long untimedCount) {
-    static Result exact(WindowResolution window, LogSnapshot log) {
-      return new Result(new Bounded<>(window, null), log.untimedCount());
-    }
-  }
+  /**
+   * A window and what it omits.
+   *
+   * @param untimedCount the number of the partition's records that match no window
+   * @param isHeldBack whether an open transaction may hold back records of the window
+   */
+  record Result(Bounded<WindowResolution> window, long untimedCount, boolean isHeldBack) {}
 
   /**
    * A validated query.
@@ -129,8 +130,46 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
 
   @Override
   public Result search(Key key, PartitionAccess partition) {
-    LogView log = partition.view();
-    return new Result(log.resolveWindow(resolver, key.window()), log.untimedCount());
+    if (isolation == IsolationLevel.READ_UNCOMMITTED) {
+      LogView log = partition.view();
+      return new Result(log.resolveWindow(resolver, key.window()), log.untimedCount(), false);
+    }
+    // A negative timestamp matches no window.
+    TimeWindow times =
+        new TimeWindow(Math.max(0, key.window().fromMs()), Math.max(0, key.window().toMs()));
+    LogView uncommitted = partition.view(IsolationLevel.READ_UNCOMMITTED);
+    uncommitted.prepareRecordCheck(times);
+    Bounded<WindowResolution> window = partition.view().resolveWindow(resolver, key.window());
+    long stableEnd = window.value().bounds().endOffset();
+    return new Result(
+        window,
+        partition.view().untimedCount(),
+        stableEnd < uncommitted.bounds().endOffset()
+            && mayHaveRecordIn(uncommitted, times, stableEnd));
+  }
+
+  private boolean mayHaveRecordIn(LogView log, TimeWindow window, long fromOffset) {
+    try {
+      return log.mayHaveRecordIn(window, fromOffset);
+    } catch (WhenceException e) {
+      scope.cancellation().check();
+      return true; // The committed result is valid even if the later records are unreadable.
+    }
+  }
+
+  /** Returns null if the check for held-back records needs more than the in-memory index. */
+  private @Nullable Result inMemoryResult(
+      WindowResolution found, TimeWindow window, LogSnapshot log) {
+    boolean isHeldBack = false;
+    if (log.endOffset(isolation) < log.highWatermark()) {
+      IsolationLevel all = IsolationLevel.READ_UNCOMMITTED;
+      if (!LogResolver.isInMemory(log, window, all)) {
+        return null;
+      }
+      var range = resolver.resolveWindow(log, window, all, scope.cancellation()).range();
+      isHeldBack = range != null && range.endOffset() > log.endOffset(isolation);
+    }
+    return new Result(new Bounded<>(found, null), log.untimedCount(), isHeldBack);
   }
 
   @Override
@@ -141,8 +180,10 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
   @Override
   public @Nullable Result searchInMemory(Key key, LogSnapshot log) {
     return LogResolver.isInMemory(log, key.window(), isolation)
-        ? Result.exact(
-            resolver.resolveWindow(log, key.window(), isolation, scope.cancellation()), log)
+        ? inMemoryResult(
+            resolver.resolveWindow(log, key.window(), isolation, scope.cancellation()),
+            key.window(),
+            log)
         : null;
   }
 
@@ -158,7 +199,8 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
       for (int i = 0; i < resolved.length; i++) {
         WindowResolution result = resolved[i];
         LogSnapshot log = logs[start + i];
-        results.set(start + i, result == null || log == null ? null : Result.exact(result, log));
+        results.set(
+            start + i, result == null || log == null ? null : inMemoryResult(result, window, log));
       }
     }
   }
@@ -195,8 +237,7 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
       Result result = results.at(index);
       encoder.writeAnswer(
           partition.partition(),
-          result.window(),
-          result.untimedCount(),
+          result,
           results.stalenessMs(index),
           results.compactionCheckAgeMs(index));
       WindowResolution window = result.window().value();

@@ -80,6 +80,13 @@ final class PeerLog {
     return result;
   }
 
+  /** Adds a search to the first round without waiting for it. */
+  void queue(LogSearch search) {
+    if (firstReply == null) {
+      queuedSearches.add(search);
+    }
+  }
+
   private RuntimeException pendingOrFailureException() {
     // A pin ID of 0 means that the peer did not retain its snapshot, so no later round can use it.
     if (failure == null && firstReply != null && firstReply.results().getPinId() == 0) {

@@ -73,6 +73,17 @@ record PeerView(PeerLog log, IsolationLevel isolation, LongConsumer requestIndex
   }
 
   @Override
+  public void prepareRecordCheck(TimeWindow window) {
+    log.queue(search(Kind.KIND_WINDOW, window.fromMs(), window.toMs()).build());
+  }
+
+  @Override
+  public boolean mayHaveRecordIn(TimeWindow window, long fromOffset) {
+    return run(Kind.KIND_WINDOW, window.fromMs(), window.toMs()).getRange().getEndOffset()
+        > fromOffset;
+  }
+
+  @Override
   public OffsetResolution resolveOffset(PartitionResolver resolver, long offset) {
     return SearchResults.offset(run(Kind.KIND_OFFSET, offset, 0), bounds());
   }

@@ -6,6 +6,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.whence.decode.Decoded;
 import io.whence.decode.EventTime;
+import io.whence.decode.Framings;
 import io.whence.log.StoredRecord;
 import io.whence.model.ReadErrors;
 import io.whence.model.TopicPartition;
@@ -38,6 +39,7 @@ final class ExportFilter {
   private final RecordMapper mapper;
   private final EventTimes eventTimes;
   private final byte[] key;
+  private final boolean isTextKey;
   private final Object parsedKey;
 
   private final TextSearch textSearch;
@@ -54,6 +56,7 @@ final class ExportFilter {
     this.mapper = mapper;
     this.eventTimes = eventTimes;
     key = request.getKey().toByteArray();
+    isTextKey = key.length > 0 && key[0] != 0 && request.getKey().isValidUtf8();
     parsedKey = mapper.decodes() ? parseKey(request.getKey().toStringUtf8()) : "";
     textSearch = new TextSearch(request.getContains().toByteArray());
     fields = request.getWhereList().stream().map(FieldMatcher::new).toList();
@@ -145,6 +148,9 @@ final class ExportFilter {
     Optional<Decoded> decodedKey = mapper.key(range.getTopic(), record);
     if (request.hasKey() && !Arrays.equals(record.key(), key) && !matchesDecodedKey(decodedKey)) {
       countIfUndecodable(decodedKey);
+      if (isTextKey) {
+        countIfFramed(record, true);
+      }
       return null;
     }
     Optional<Decoded> decodedValue = mapper.value(range.getTopic(), record);
@@ -166,6 +172,7 @@ final class ExportFilter {
   private boolean matchesValue(StoredRecord record, Optional<Decoded> decoded) {
     byte[] text = decoded.map(Decoded::json).orElse(record.value());
     if (request.hasContains() && (text == null || !textSearch.isIn(text))) {
+      countIfFramed(record, false);
       return false;
     }
     return fields.isEmpty() || (text != null && hasFields(text, decoded.isPresent()));
@@ -186,6 +193,13 @@ final class ExportFilter {
       allEqual &= result == FieldMatcher.Result.EQUAL;
     }
     return allEqual;
+  }
+
+  private void countIfFramed(StoredRecord record, boolean isKey) {
+    if (!mapper.decodes()
+        && Framings.hasSchemaId(isKey ? record.key() : record.value(), record.headers(), isKey)) {
+      counts.setSearchedAsBytes(counts.getSearchedAsBytes() + 1);
+    }
   }
 
   private void countIfUndecodable(Optional<Decoded> decoded) {

@@ -11,6 +11,7 @@ import io.whence.service.request.BadRequests;
 import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.QueryChecks;
+import io.whence.source.KafkaStatistics;
 import io.whence.source.LogSource;
 import io.whence.source.MetadataCheck;
 import io.whence.source.SourceKind;
@@ -186,7 +187,15 @@ public final class TopicHandlers {
   }
 
   private static SourceInfo sourceInfo(LogSource source, boolean ready, CallScope scope) {
+    var settings =
+        source
+            .replication()
+            .statistics()
+            .map(KafkaStatistics::settings)
+            .orElse(KafkaStatistics.Settings.HIDDEN);
     return SourceInfo.newBuilder()
+        .setBootstrapServers(settings.bootstrapServers())
+        .setIndexStart(settings.start())
         .setName(source.name())
         .setKind(kind(source.kind()))
         .setReady(ready)

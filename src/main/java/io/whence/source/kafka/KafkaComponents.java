@@ -217,8 +217,7 @@ final class KafkaComponents {
 
   private KafkaStatistics newStatistics() {
     TopicSurvey survey = new TopicSurvey(admin);
-    return new SourceStatistics(
-        topics, indexDemand, downloads, survey, reportThreads, options.resources().clock());
+    return new SourceStatistics(topics, indexDemand, downloads, survey, reportThreads, options);
   }
 
   private OnDemandIndex newIndexControl() {

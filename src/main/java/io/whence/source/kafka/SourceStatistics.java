@@ -15,7 +15,6 @@ import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,7 @@ final class SourceStatistics implements KafkaStatistics {
   private final TopicSurvey survey;
   private final SilenceSurvey silence;
   private final ReportThreads threads;
-  private final InstantSource clock;
+  private final KafkaOptions options;
   private final EdgeCache edgeCache = new EdgeCache();
   private final Cache<FollowedTopic, TopicTraits> recentTraits =
       CacheBuilder.newBuilder()
@@ -59,14 +58,14 @@ final class SourceStatistics implements KafkaStatistics {
       DownloadLedger downloads,
       TopicSurvey survey,
       ReportThreads threads,
-      InstantSource clock) {
+      KafkaOptions options) {
     this.topics = topics;
     this.indexDemand = indexDemand;
     this.downloads = downloads;
     this.survey = survey;
     silence = new SilenceSurvey(survey.admin());
     this.threads = threads;
-    this.clock = clock;
+    this.options = options;
   }
 
   @Override
@@ -103,7 +102,11 @@ final class SourceStatistics implements KafkaStatistics {
       Deadline expiry = Deadline.in(ACTIVITY_CACHE_TTL);
       lastSurvey =
           threads.submit(
-              () -> new SurveyResult(all, survey.activity(all, clock.millis(), silence), expiry));
+              () ->
+                  new SurveyResult(
+                      all,
+                      survey.activity(all, options.resources().clock().millis(), silence),
+                      expiry));
     }
     return lastSurvey;
   }
@@ -145,5 +148,11 @@ final class SourceStatistics implements KafkaStatistics {
   @Override
   public EdgeCache edgeCache() {
     return edgeCache;
+  }
+
+  @Override
+  public Settings settings() {
+    String servers = String.valueOf(options.client().get("bootstrap.servers"));
+    return new Settings(servers, options.start().label());
   }
 }

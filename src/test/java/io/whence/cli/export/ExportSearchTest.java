@@ -94,6 +94,13 @@ class ExportSearchTest {
   }
 
   @Test
+  void framedValueSearchedAsBytes_isReportedEvenIfOthersMatch() {
+    assertThat(export("--contains failed").err())
+        .contains("searched 1 record with a schema ID as bytes");
+    assertThat(export("--contains failed --to-offset 2").err()).doesNotContain("as bytes");
+  }
+
+  @Test
   void fieldThatExists_isNotReportedAsAbsent() {
     assertThat(export("--where /n=2").err()).contains("examined 4").doesNotContain("absent");
   }

@@ -133,13 +133,17 @@ class ServerlessIT {
   void export_outOfOrderRecordFarFromTimeWindow_isIncludedByDefault() {
     fill("late");
     try (var producer = producer(Map.of())) {
-      producer.send(new ProducerRecord<>("late", 0, START, null, new byte[0]));
+      // The first late record is within ordinary clock skew, and the second is not. Each is too
+      // large to arrive with another fetch.
+      for (long timeMs : List.of(START + 4_000, START, START + 60_000, START)) {
+        producer.send(new ProducerRecord<>("late", 0, timeMs, null, new byte[100_000]));
+      }
     }
     String export = "export --topic late --from " + START + " --to " + (START + 2);
-    assertThat(run(export).offsets()).containsExactly(0L, 1L, 80L);
+    assertThat(run(export).offsets()).containsExactly(0L, 1L, 81L, 83L);
     CliRun bounded = run(export + " --allow-bounded");
-    assertThat(bounded.offsets()).containsExactly(0L, 1L);
-    assertThat(bounded.err()).contains("not searched for late records");
+    assertThat(bounded.offsets()).containsExactly(0L, 1L, 81L);
+    assertThat(bounded.err()).contains("not searched for late records", "--max-lateness");
   }
 
   @Test
@@ -156,6 +160,10 @@ class ServerlessIT {
       CliRun heldBack = run(export + (START + 3));
       assertThat(heldBack.offsets(true)).containsExactly(0L, 1L, 2L);
       assertThat(heldBack.err()).contains("open partition 0");
+
+      String window = export.replace("export", "window");
+      assertThat(run(window + (START + 2)).out()).contains("1 of").doesNotContain("transaction");
+      assertThat(run(window + (START + 3)).out()).contains("an open transaction may hold back");
     }
   }
 

@@ -94,6 +94,7 @@ class AccessCheckingViewsTest {
     KafkaStatistics unrestricted = new StatisticsView("b", new TwoTopicStatistics(), access);
 
     assertThat(restricted.lastDayBytes()).isEmpty();
+    assertThat(restricted.settings().bootstrapServers()).isEmpty();
     assertThat(BrokerWait.block(Cancellation.NONE, restricted::activity))
         .containsOnlyKeys("orders");
     assertThat(restricted.isIndexed("payroll")).isFalse();
@@ -102,6 +103,11 @@ class AccessCheckingViewsTest {
   }
 
   private static final class TwoTopicStatistics implements KafkaStatistics {
+    @Override
+    public Settings settings() {
+      return new Settings("kafka:9092", "earliest");
+    }
+
     @Override
     public Map<DownloadPurpose, Long> lastDayBytes() {
       return Map.of(DownloadPurpose.FOLLOW, 1L);

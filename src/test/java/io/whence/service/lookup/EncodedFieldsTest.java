@@ -139,6 +139,7 @@ class EncodedFieldsTest {
         WindowProtos.answer(1, found, 2).toBuilder()
             .setCompactionCheckAgeMs(3)
             .setUntimedCount(4)
+            .setOpenTransaction(true)
             .build();
     result.setAnswers(0, answer);
     result.addAnswersBuilder().setOutcome(Outcome.OUTCOME_FAILED).setError(result.getError());
@@ -149,7 +150,7 @@ class EncodedFieldsTest {
         result.getTopic(),
         new TimeWindow(result.getFromMs(), result.getToMs()),
         OptionalInt.of(result.getPartitionCount()));
-    windows.writeAnswer(1, found, 4, 2, 3);
+    windows.writeAnswer(1, new WindowLookup.Result(found, 4, true), 2, 3);
     windows.writePartitionError(0, result.getError());
     windows.writeQueryError(result.getError());
     windows.writePartitionListAge(result.getPartitionListAgeMs());

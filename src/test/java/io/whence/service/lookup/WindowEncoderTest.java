@@ -66,7 +66,8 @@ class WindowEncoderTest {
                       random.nextBoolean(),
                       ByteBuffer.allocate(random.nextInt(300))));
       long untimedCount = number();
-      encoder.writeAnswer(partition, found, untimedCount, stalenessMs, compactionMs);
+      var lookup = new WindowLookup.Result(found, untimedCount, false);
+      encoder.writeAnswer(partition, lookup, stalenessMs, compactionMs);
       var expected =
           WindowProtos.answer(partition, found, stalenessMs).toBuilder()
               .setUntimedCount(untimedCount);

@@ -1,6 +1,7 @@
 package io.whence.source.kafka.replica;
 
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * The position at which replication starts, for partitions that already existed when this server
@@ -21,6 +22,13 @@ public sealed interface StartPoint {
 
   /** Disables replication. Nothing is indexed or stored, and the brokers serve every query. */
   record Never() implements StartPoint {}
+
+  /** Returns the value of the {@code start} setting. */
+  default String label() {
+    String name =
+        this instanceof Ago ago ? ago.span().toString().substring(2) : getClass().getSimpleName();
+    return this instanceof OnDemand ? "on-demand" : name.toLowerCase(Locale.ROOT);
+  }
 
   /** Returns whether all topics are indexed from startup. */
   default boolean isEager() {
