@@ -17,6 +17,8 @@ ROOT = Path(__file__).resolve().parents[2]
 PROJECTS = ROOT / "target/client-projects"
 LOG_MANAGER = "-Djava.util.logging.manager=org.jboss.logmanager.LogManager"
 JAVA = [f"{os.environ['JAVA_HOME']}/bin/java" if "JAVA_HOME" in os.environ else "java", "-XX:TieredStopAtLevel=1"]
+CLASS_PATH = "target/test-classes:target/classes:target/quarkus-app/lib/main/*:target/quarkus-app/lib/boot/*"
+TESTKIT = [*JAVA, LOG_MANAGER, "-cp", CLASS_PATH]
 TOKEN = secrets.token_hex(24)
 
 # Pins the lower bounds in pyproject.toml. Those releases have no wheels for Python 3.12 and later.
@@ -71,8 +73,7 @@ def install(language: str) -> list[str]:
 @contextlib.contextmanager
 def broker() -> Iterator[str]:
     """Yields the address of a broker whose topic has two partitions of 100 records, one per second."""
-    class_path = "target/test-classes:target/classes:target/quarkus-app/lib/main/*:target/quarkus-app/lib/boot/*"
-    command = [*JAVA, LOG_MANAGER, "-cp", class_path, "io.whence.testkit.SampleBroker", "2", "100"]
+    command = [*TESTKIT, "io.whence.testkit.SampleBroker", "2", "100"]
     with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         line = process.stdout.readline() if process.stdout else ""
         if not line:

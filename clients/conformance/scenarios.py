@@ -2,7 +2,9 @@
 
 Each library has a program `scenarios SERVER COMMAND...` that looks up 2024-03-09T02:00:30Z:
 
-  consume BOOTSTRAP GROUP once|keep TOPIC TOPIC  prints its assignments and committed records until it gets input
+  consume BOOTSTRAP GROUP once|keep|wait TOPIC...  prints its assignments and committed records until it gets input;
+                              `wait` also waits for input between the lookup and the subscription
+  queries                     prints the result and the marks of each input line; see QUERIES
   records TOPIC               prints the records of one hour, and waits for input after the first
   reset RELAY GROUP           plans a reset of `orders`, and applies it through the relay
   failures UNREACHABLE GROUP  prints the reasons of failing calls, a deleted-record mark, and two other errors
@@ -27,6 +29,27 @@ import relay
 
 START_MS = 1_709_949_600_000  # 2024-03-09T02:00Z; record N of a partition is N seconds later.
 LIMIT_SECONDS = 120
+
+# A query is a topic and options. It reads a window (`from` and `for` are in seconds), or looks up a `start` offset.
+# The programs set their timeout last, so `source` and `committed` also test chained options.
+QUERIES = {
+    "orders": "records=20",
+    "orders source=missing": "UNKNOWN_SOURCE",
+    "trimmed for=15": "records=5 deleted",
+    "transactions": "records=5",
+    "transactions committed": "records=2 open-records open-window",
+    "transactions committed for=3": "records=2",
+    "transactions committed-reader": "records=2 open-records",
+    "transactions committed-reader for=3": "records=2",
+    "framed contains=FAILED": "records=1 as-bytes",
+    "payments where=/status": "records=0",
+    "payments where=/state": "records=0 absent",
+    "future start": "offset=0 future",
+    "large from=70": "NOT_FOLLOWED",
+    "large from=70 bytes=100000000": "records=11",
+    "large from=70 lateness=5": "records=10 bounded",
+    "large from=70 lateness=5 bytes=0": "records=10 bounded",
+}
 
 
 class Mismatch(Exception):
@@ -54,6 +77,19 @@ class Process:
 
     def lines(self, kind: str) -> list[str]:
         return re.findall(rf"(?m)^{kind} (.*)\n", self.output())
+
+    def send(self, line: str) -> None:
+        assert self.process.stdin
+        self.process.stdin.write(f"{line}\n".encode())
+        self.process.stdin.flush()
+
+    def request(self, line: str) -> str:
+        """Sends a line, and returns the result or the error reason that the process prints for it."""
+        kind = "(?:result|reason)"
+        count = len(self.lines(kind))
+        self.send(line)
+        wait_until(lambda: len(self.lines(kind)) > count, self.output)
+        return self.lines(kind)[count]
 
     def finish(self, *patterns: str) -> None:
         """Sends a line of input, waits for a clean exit, and requires the patterns in the output."""
@@ -110,9 +146,11 @@ class Server:
 
 
 class Installation:
-    def __init__(self, language: str, index: int, server: Server, cleanup: contextlib.ExitStack) -> None:
+    def __init__(
+        self, language: str, index: int, server: Server, kafka: Process, cleanup: contextlib.ExitStack
+    ) -> None:
         self.language, self.name, self.server = language, f"{language}{index}", server
-        self._index, self._cleanup = index, cleanup
+        self._index, self._kafka, self._cleanup = index, kafka, cleanup
 
     def start(self, program: str, *arguments: str, **variables: str) -> Process:
         command = [*libraries.commands(self.language, program)[self._index], *arguments]
@@ -165,6 +203,25 @@ class Installation:
         if read() != sorted(expected):
             raise Mismatch(f"records were read twice or out of range:\n{describe()}")
 
+    def queries(self) -> None:
+        process = self.scenario("queries")
+        results = {query: process.request(query) for query in QUERIES}
+        self._kafka.request(f"create new-{self.name}")
+        results["new topic"] = process.request(f"new-{self.name} start")
+        process.finish()
+        if wrong := results.items() - {**QUERIES, "new topic": "offset=0"}.items():
+            raise Mismatch(f"unexpected results: {sorted(wrong)}")
+
+    def added_partition(self) -> None:
+        topic = f"grown-{self.name}"
+        self.server.create(topic, 1)
+        consumer = self.scenario("consume", self.server.bootstrap, topic, "wait", topic)
+        wait_until(lambda: consumer.lines("resolved"), consumer.output)
+        self._kafka.request(f"grow {topic}")
+        consumer.send("")
+        wait_until(lambda: consumer.lines("record"), consumer.output)
+        consumer.finish(f"record {topic} 1 0")
+
     def lost_response(self) -> None:
         with relay.Relay(self.server.port, self.server.free_port(), lost_answers=1) as lossy:
             self.scenario("reset", f"localhost:{lossy.listen_on}", f"reset-{self.name}").finish("applied 30 30\n")
@@ -195,6 +252,11 @@ def create_topics(server: Server) -> list[str]:
     server.create("trimmed", 1)
     server.append("trimmed", 0, range(50), lambda _: "not JSON")
     server.call("LogService/TrimLog", entries=[{"topic": "trimmed", "partition": 0, "beforeOffset": 40}])
+    server.create("framed", 1)
+    server.append("framed", 0, range(30, 32), lambda n: "\0\0\0\0\7" + ("\fFAILED" if n == 30 else "\2"))
+    server.create("future", 1)
+    soon = int(time.time()) - START_MS // 1000 + 3000
+    server.append("future", 0, range(soon, soon + 1))
     server.create("large", 1)
     batches = (server.append("large", 0, range(n, n + 50), lambda _: "x" * 14_000) for n in range(0, 4000, 50))
     lines = [line for batch in batches for line in batch]
@@ -241,13 +303,24 @@ def run(languages: list[str], server: Server) -> dict[str, list[list[str]]]:
     with contextlib.ExitStack() as cleanup:
         cleanup.callback(lambda: server.process.kill())
         expected = create_topics(server)
+        kafka = Process([*libraries.TESTKIT, "io.whence.testkit.TopicChanges", server.bootstrap], libraries.ROOT)
+        cleanup.callback(kafka.kill)
+        server.create("transactions", 1)
+        kafka.request("transact transactions")
         installations = [
-            Installation(language, index, server, cleanup)
+            Installation(language, index, server, kafka, cleanup)
             for language in languages
             for index in range(len(libraries.commands(language, "scenarios")))
         ]
         for each in installations:
-            for check in (each.readme, each.rebalance, each.lost_response, each.failures):
+            for check in (
+                each.readme,
+                each.rebalance,
+                each.queries,
+                each.added_partition,
+                each.lost_response,
+                each.failures,
+            ):
                 record(each, check.__name__, check)
         for each, finish in zip(installations, restart(server, installations, expected), strict=True):
             record(each, "restart", finish)

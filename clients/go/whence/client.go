@@ -41,10 +41,15 @@ type Options struct {
 	AcceptStaleness time.Duration
 }
 
-// Using returns a client with these options that shares this connection.
+// Using returns a client that shares this connection. An option with a zero value keeps this client's setting.
 func (c *Client) Using(options Options) *Client {
 	client := *c
-	client.options = options
+	client.options = Options{
+		Source:          cmp.Or(options.Source, c.options.Source),
+		ReadCommitted:   options.ReadCommitted || c.options.ReadCommitted,
+		Timeout:         cmp.Or(options.Timeout, c.options.Timeout),
+		AcceptStaleness: cmp.Or(options.AcceptStaleness, c.options.AcceptStaleness),
+	}
 	return &client
 }
 
@@ -168,12 +173,17 @@ func (e *LookupError) Reason() string {
 // It waits for an unreachable server until ctx ends. Unlike StartOffsets, it does not report deleted records.
 func (c *Client) OffsetsForTime(ctx context.Context, query Query) (map[int32]int64, error) {
 	position := &pb.Position{Kind: &pb.Position_AtOrAfter{AtOrAfter: point(query.Time)}}
-	response, err := c.Resolver.ResolveTimestamp(ctx, &pb.ResolveTimestampRequest{
+	request := &pb.ResolveTimestampRequest{
 		Source:         query.Source,
 		IsolationLevel: query.Isolation,
 		Columnar:       true,
 		Queries:        []*pb.TimestampQuery{{Topic: query.Topic, Position: position}},
-	})
+	}
+	response, err := c.Resolver.ResolveTimestamp(ctx, request)
+	if err == nil && mayBeNew(response.Results[0]) {
+		request.MaxStalenessMs = new(int64(maxPartitionListAgeMs))
+		response, err = c.Resolver.ResolveTimestamp(ctx, request)
+	}
 	if err != nil {
 		return nil, err
 	}

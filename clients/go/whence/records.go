@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -51,13 +52,26 @@ type Records struct {
 	// they could not be decoded, are not JSON for a Where filter, or have no event time. Any of those three ends
 	// the iteration with ErrRecordsOmitted.
 	Examined, Undecodable, NotJSON, WithoutEventTime int64
+	// SearchedAsBytes counts the records with a schema ID that did not match, but might with Decode.
+	SearchedAsBytes int64
+	// OpenTransaction means that an open transaction may hold back records.
+	OpenTransaction bool
 
-	client *Client
-	window *Window
-	filter Filter
+	client      *Client
+	window      *Window
+	filter      Filter
+	fieldCounts map[string]int64
 }
 
-// Records returns a reader of the window's records that pass the filter.
+// AbsentFields returns the Where pointers that none of the JSON values tested so far has.
+func (r *Records) AbsentFields() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.fieldCounts)), func(pointer string) bool {
+		return r.fieldCounts[pointer] > 0
+	})
+}
+
+// Records returns a reader of the window's records that pass the filter. A bounded window without MaxLateness is read
+// to the log end. It reads committed if the window or this client does.
 func (c *Client) Records(window *Window, filter Filter) *Records {
 	return &Records{client: c, window: window, filter: filter}
 }
@@ -67,7 +81,12 @@ func (c *Client) Records(window *Window, filter Filter) *Records {
 func (r *Records) All(ctx context.Context) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		r.Examined, r.Undecodable, r.NotJSON, r.WithoutEventTime = 0, 0, 0, 0
+		r.SearchedAsBytes, r.OpenTransaction, r.fieldCounts = 0, r.window.OpenTransaction(), map[string]int64{}
 		request := r.request()
+		if err := r.addRanges(ctx, request); err != nil {
+			yield(Record{}, err)
+			return
+		}
 		var deadline time.Time
 		for attempt := 1; ; attempt++ {
 			request.Ranges = slices.DeleteFunc(slices.Clone(request.Ranges), func(each *pb.ExportRange) bool {
@@ -126,6 +145,12 @@ func (r *Records) stream(
 		}
 		r.Examined += response.Counts.GetExamined()
 		r.NotJSON += response.Counts.GetNotJson()
+		r.SearchedAsBytes += response.Counts.GetSearchedAsBytes()
+		if response.Counts.GetJson() > 0 {
+			for i, count := range response.Counts.WithField {
+				r.fieldCounts[request.Where[i].Pointer] += count
+			}
+		}
 		r.Undecodable += response.UndecodableOmittedCount
 		r.WithoutEventTime += response.WithoutEventTimeCount
 		for _, chunk := range response.Chunks {
@@ -155,21 +180,66 @@ func (r *Records) request() *pb.ExportRecordsRequest {
 	for key, value := range r.filter.Headers {
 		request.Headers = append(request.Headers, &pb.RecordHeader{Key: key, Value: value})
 	}
+	if r.client.options.ReadCommitted {
+		request.IsolationLevel = r.client.isolation()
+	}
+	return request
+}
+
+// limits looks up each partition's readable end and its first record past the maximum lateness, if either is needed.
+func (r *Records) limits(
+	ctx context.Context, export *pb.ExportRecordsRequest,
+) (map[TopicPartition]*pb.TimestampAnswer, error) {
+	position := &pb.Position{Kind: &pb.Position_Latest{Latest: &pb.LatestPosition{}}}
+	if ms := r.window.maxLatenessMs; ms != nil {
+		position.Kind = &pb.Position_AtOrAfter{AtOrAfter: point(time.UnixMilli(export.GetToMs() + *ms))}
+	} else if export.IsolationLevel == r.window.isolation {
+		return nil, nil
+	}
+	request := &pb.ResolveTimestampRequest{
+		Source: export.Source, IsolationLevel: export.IsolationLevel, NoIndex: true, AcceptStalenessMs: new(int64(0)),
+	}
+	for topic := range r.window.topicIDs {
+		request.Queries = append(request.Queries, &pb.TimestampQuery{Topic: topic, Position: position})
+	}
+	response, err := call(ctx, r.client, Failure.Overloaded, r.client.Resolver.ResolveTimestamp, request)
+	limits := map[TopicPartition]*pb.TimestampAnswer{}
+	for _, result := range response.GetResults() {
+		for _, answer := range result.Answers {
+			limits[TopicPartition{result.Topic, answer.Partition}] = answer
+		}
+	}
+	return limits, err
+}
+
+func (r *Records) addRanges(ctx context.Context, request *pb.ExportRecordsRequest) error {
+	limits, err := r.limits(ctx, request)
+	if err != nil {
+		return err
+	}
 	for partition, found := range r.window.Partitions {
+		limit := limits[partition]
 		start, end := found.StartOffset, found.EndOffset
-		// Read the offsets that a bounded window did not search too, so that no late record is missed.
+		// Read the offsets that a bounded window did not search too, up to its maximum lateness.
 		if rest := found.unsearched; rest != nil {
 			if start == end || rest.StartOffset < start {
 				start = rest.StartOffset
 			}
-			end = max(end, rest.EndOffset)
+			restEnd := rest.EndOffset
+			if limit.GetRecord() != nil {
+				restEnd = min(restEnd, limit.GetOffset())
+			}
+			end = max(end, restEnd)
+		}
+		if request.IsolationLevel != r.window.isolation && limit.GetBounds() != nil && limit.Bounds.EndOffset < end {
+			end, r.OpenTransaction = limit.Bounds.EndOffset, true
 		}
 		request.Ranges = append(request.Ranges, &pb.ExportRange{
 			Topic: partition.Topic, TopicId: r.window.topicIDs[partition.Topic], Partition: partition.Partition,
 			StartOffset: start, EndOffset: end,
 		})
 	}
-	return request
+	return nil
 }
 
 func recordOf(partition TopicPartition, read *pb.ReadRecord) Record {

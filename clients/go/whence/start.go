@@ -42,7 +42,7 @@ func (c *Client) StartOffsets(ctx context.Context, topics []string, at time.Time
 	}
 	response, err := call(ctx, c, Failure.Overloaded, c.Resolver.ResolveTimestamp, request)
 	if slices.ContainsFunc(response.GetResults(), func(result *pb.TimestampQueryResult) bool {
-		return result.GetPartitionListAgeMs() > maxPartitionListAgeMs
+		return result.GetPartitionListAgeMs() > maxPartitionListAgeMs || mayBeNew(result)
 	}) {
 		request.MaxStalenessMs = new(int64(maxPartitionListAgeMs))
 		response, err = call(ctx, c, Failure.Overloaded, c.Resolver.ResolveTimestamp, request)
@@ -62,10 +62,16 @@ func (c *Client) StartOffsets(ctx context.Context, topics []string, at time.Time
 				return nil, err
 			}
 			marks := marksOf(answer, answer.StalenessMs, answer.CompactionCheckAgeMs)
+			marks.FutureTimestamp = answer.FutureTimestamp
 			offsets[partition] = StartOffset{offset, recordTime(answer.Record), marks}
 		}
 	}
 	return offsets, nil
+}
+
+// mayBeNew reports an unknown topic. The server looks for it in Kafka only if the request limits staleness.
+func mayBeNew(result *pb.TimestampQueryResult) bool {
+	return result.Error.GetReason() == pb.ErrorReason_ERROR_REASON_UNKNOWN_TOPIC
 }
 
 func startOffset(partition TopicPartition, answer *pb.TimestampAnswer) (int64, error) {
@@ -88,7 +94,8 @@ type Session interface {
 }
 
 // SeekOnce moves each partition to its start offset when it is first assigned, and commits that offset, so that a
-// rebalance before the first record does not lose it. Consumers in one process share one SeekOnce.
+// rebalance before the first record does not lose it. Consumers in one process share one SeekOnce. A partition that
+// was added after the lookup starts at offset 0, unless the group has an offset for it.
 //
 // It needs an eager rebalance strategy, which is Sarama's default, because a cooperative one calls Setup only once.
 // Sarama does not report a failed commit, so a rebalance at that moment can undo a move backward.
@@ -111,6 +118,12 @@ func (s *SeekOnce) Apply(session Session) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	for topic, partitions := range session.Claims() {
+		last := int32(-1)
+		for known := range s.offsets {
+			if known.Topic == topic {
+				last = max(last, known.Partition)
+			}
+		}
 		for _, partition := range partitions {
 			key := TopicPartition{topic, partition}
 			if offset, ok := s.offsets[key]; ok {
@@ -120,6 +133,8 @@ func (s *SeekOnce) Apply(session Session) {
 					session.ResetOffset(topic, partition, offset, "")
 				}
 				s.moved[key] = true
+			} else if last >= 0 && partition > last {
+				session.MarkOffset(topic, partition, 0, "")
 			}
 		}
 	}

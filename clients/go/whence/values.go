@@ -33,6 +33,10 @@ type Marks struct {
 	Staleness *time.Duration
 	// CompactionCheckAge is how long ago the server last checked a compacted topic for removed records.
 	CompactionCheckAge *time.Duration
+	// OpenTransaction means that an open transaction may hold back records of a read-committed window.
+	OpenTransaction bool
+	// FutureTimestamp means that the record at a start offset is dated in the future, so older records may follow it.
+	FutureTimestamp bool
 }
 
 // marked is a TimestampAnswer or a WindowAnswer.
@@ -44,8 +48,8 @@ type marked interface {
 
 func marksOf(answer marked, stalenessMs, compactionCheckAgeMs *int64) Marks {
 	return Marks{
-		answer.GetStartCut(), answer.GetUntimedCount(), answer.GetBounded() != nil,
-		durationOf(stalenessMs), durationOf(compactionCheckAgeMs),
+		DeletedRecords: answer.GetStartCut(), UntimedRecords: answer.GetUntimedCount(), Bounded: answer.GetBounded() != nil,
+		Staleness: durationOf(stalenessMs), CompactionCheckAge: durationOf(compactionCheckAgeMs),
 	}
 }
 

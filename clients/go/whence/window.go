@@ -13,6 +13,10 @@ type WindowQuery struct {
 	Start, End time.Time
 	// AllowBounded marks a window that exceeds the server's scan budget as bounded, instead of failing.
 	AllowBounded bool
+	// MaxLateness ends the search for late records that far past End, also in Records. It implies AllowBounded.
+	MaxLateness *time.Duration
+	// ScanBytes replaces the server's scan budget.
+	ScanBytes *int64
 }
 
 // WindowRange has the offsets [StartOffset, EndOffset) of a partition's records in a window. They are equal if it has
@@ -28,11 +32,12 @@ type WindowRange struct {
 
 // Window has the offsets and counts of the records with a time in [Start, End).
 type Window struct {
-	Start, End time.Time
-	Partitions map[TopicPartition]WindowRange
-	topicIDs   map[string]string
-	source     string
-	isolation  pb.IsolationLevel
+	Start, End    time.Time
+	Partitions    map[TopicPartition]WindowRange
+	topicIDs      map[string]string
+	source        string
+	isolation     pb.IsolationLevel
+	maxLatenessMs *int64
 }
 
 // Count returns the number of records in all partitions. It is unknown if a range is bounded.
@@ -56,14 +61,28 @@ func (w *Window) DeletedRecords() bool {
 	return false
 }
 
+// OpenTransaction reports whether an open transaction may hold back records of the window.
+func (w *Window) OpenTransaction() bool {
+	for _, each := range w.Partitions {
+		if each.Marks.OpenTransaction {
+			return true
+		}
+	}
+	return false
+}
+
 // Window returns the offsets and counts of a time window.
 func (c *Client) Window(ctx context.Context, query WindowQuery) (*Window, error) {
 	window := &Window{
 		Partitions: map[TopicPartition]WindowRange{}, topicIDs: map[string]string{},
 		source: c.options.Source, isolation: c.isolation(),
 	}
+	if query.MaxLateness != nil {
+		window.maxLatenessMs = new(query.MaxLateness.Milliseconds())
+	}
 	request := &pb.ResolveWindowRequest{
-		Source: c.options.Source, IsolationLevel: c.isolation(), Scan: &pb.ScanOptions{AllowBounded: query.AllowBounded},
+		Source: c.options.Source, IsolationLevel: c.isolation(), MaxLatenessMs: window.maxLatenessMs,
+		Scan:              &pb.ScanOptions{AllowBounded: query.AllowBounded, MaxBytes: query.ScanBytes},
 		AcceptStalenessMs: c.acceptStalenessMs(),
 		// Includes partitions that were just added.
 		MaxStalenessMs: new(c.options.AcceptStaleness.Milliseconds()),
@@ -105,6 +124,7 @@ func windowRange(answer *pb.WindowAnswer) WindowRange {
 		Marks:       marksOf(answer, answer.StalenessMs, answer.CompactionCheckAgeMs),
 		unsearched:  answer.Bounded.GetUnsearched(),
 	}
+	found.Marks.OpenTransaction = answer.OpenTransaction
 	if answer.Bounded == nil {
 		found.Count = new(answer.RecordCount - answer.OutsideCount)
 	}

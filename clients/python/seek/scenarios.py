@@ -12,6 +12,9 @@ TIME = datetime(2024, 3, 9, 2, 0, 30, tzinfo=timezone.utc)
 
 def consume(client: whence.Client, bootstrap: str, group: str, mode: str, *topics: str) -> None:
     seek = whence.SeekOnce(client.start_offsets(topics, TIME), keep_progress=mode == "keep")
+    if mode == "wait":
+        print("resolved offsets")
+        sys.stdin.readline()
     settings = {"bootstrap.servers": bootstrap, "group.id": group, "heartbeat.interval.ms": 100}
     # The two protocols need different calls in the hook. The group's name selects one.
     strategy = "cooperative-sticky" if group.endswith("1") else "range"
@@ -64,6 +67,46 @@ def failures(client: whence.Client, unreachable: str, group: str) -> None:
         whence.Client(whence.Target(unreachable, connect_timeout=0.2)).using(timeout=600).lag(group)
     except whence.CallFailed as error:
         print(error)
+
+
+def describe(client: whence.Client, topic: str, options: dict[str, str]) -> str:
+    if "source" in options:
+        client = client.using(source=options["source"])
+    if "committed" in options:
+        client = client.using(read_committed=True)
+    client = client.using(timeout=120)
+    start = TIME + timedelta(seconds=int(options.get("from", 0)))
+    if "start" in options:
+        first = client.start_offsets(topic, start)[whence.TopicPartition(topic, 0)]
+        return f"offset={first.offset}" + " future" * first.marks.future_timestamp
+    window = client.window(
+        topic,
+        start,
+        start + timedelta(seconds=int(options.get("for", 10))),
+        max_lateness=timedelta(seconds=int(options["lateness"])) if "lateness" in options else None,
+        scan_bytes=int(options["bytes"]) if "bytes" in options else None,
+    )
+    reader = client.using(read_committed=True) if "committed-reader" in options else client
+    where = {options["where"]: "1"} if "where" in options else None
+    found = reader.records(window, contains=options.get("contains"), where=where)
+    count = sum(1 for _ in found)
+    marks = {
+        "bounded": window.count is None,
+        "deleted": window.deleted_records,
+        "open-window": window.open_transaction,
+        "open-records": found.open_transaction,
+        "as-bytes": found.searched_as_bytes,
+        "absent": found.absent_fields,
+    }
+    return " ".join([f"records={count}", *sorted(name for name, is_set in marks.items() if is_set)])
+
+
+def queries(client: whence.Client) -> None:
+    while words := sys.stdin.readline().split():
+        try:
+            print("result", describe(client, words[0], dict(word.partition("=")[::2] for word in words[1:])))
+        except (whence.CallFailed, whence.LookupFailed) as error:
+            print("reason", error.reason)
 
 
 globals()[sys.argv[2]](whence.Client(sys.argv[1]), *sys.argv[3:])

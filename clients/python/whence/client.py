@@ -1,11 +1,12 @@
 """Lookups, records, commits, resets and lag."""
 
 import copy
+import functools
 import threading
 import uuid
 from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, TypeVar, cast
 
 import grpc
 
@@ -43,6 +44,22 @@ from whence.v1.resolver_service_pb2_grpc import ResolverServiceStub
 _MAX_PARTITION_LIST_AGE_MS = 5_000
 
 
+_Using = TypeVar("_Using", bound=Callable[..., "Client"])
+
+
+def _keeps_earlier_options(using: _Using) -> _Using:
+    """Applies the signature's defaults only to options that no earlier call has named."""
+
+    @functools.wraps(using)
+    def merged(self: "Client", **named: object) -> "Client":
+        options = self._options | named
+        client = using(self, **options)
+        client._options = options
+        return client
+
+    return cast(_Using, merged)
+
+
 class LookupFailed(Exception):
     """A topic, partition or group has no usable result. `error` has the server's details and retry advice."""
 
@@ -63,12 +80,14 @@ class Client:
         self._connected = threading.Event()
         self._source, self._isolation, self._timeout = "", common.ISOLATION_LEVEL_READ_UNCOMMITTED, 30.0
         self._accept_staleness_ms: int | None = None
+        self._options: dict[str, object] = {}
         self.channel = self._target.open()
         self.resolver = ResolverServiceStub(self.channel)
         self.logs = LogServiceStub(self.channel)
         self.groups = GroupOffsetsServiceStub(self.channel)
         self.export = ExportServiceStub(self.channel)
 
+    @_keeps_earlier_options
     def using(
         self,
         *,
@@ -77,7 +96,7 @@ class Client:
         timeout: float = 30,
         accept_staleness: timedelta | None = None,
     ) -> "Client":
-        """Returns a client with these options that shares this connection. `timeout` is in seconds, for each call.
+        """Returns a client that shares this connection and keeps the unnamed options. `timeout` is seconds per call.
 
         With `accept_staleness`, `start_offsets`, `window` and `lag` skip the check for newer records in partitions
         whose replica was in sync that recently.
@@ -100,7 +119,7 @@ class Client:
         for topic in _names(topics):
             request.queries.add(topic=topic).position.at_or_after.CopyFrom(_point(time))
         results = self._call(self.resolver.ResolveTimestamp, request).results
-        if any(result.partition_list_age_ms > _MAX_PARTITION_LIST_AGE_MS for result in results):
+        if any(each.partition_list_age_ms > _MAX_PARTITION_LIST_AGE_MS or _may_be_new(each) for each in results):
             request.max_staleness_ms = _MAX_PARTITION_LIST_AGE_MS
             results = self._call(self.resolver.ResolveTimestamp, request).results
         return {
@@ -112,16 +131,26 @@ class Client:
         }
 
     def window(
-        self, topics: str | Iterable[str], start: datetime, end: datetime, *, allow_bounded: bool = False
+        self,
+        topics: str | Iterable[str],
+        start: datetime,
+        end: datetime,
+        *,
+        allow_bounded: bool = False,
+        max_lateness: timedelta | None = None,
+        scan_bytes: int | None = None,
     ) -> Window:
         """Returns the offsets and counts of [start, end).
 
-        A window that exceeds the server's scan budget fails, or is marked as bounded with `allow_bounded`.
+        A window that exceeds the scan budget, `scan_bytes`, fails, or is marked as bounded with `allow_bounded`.
+        `max_lateness` implies that, and ends the search for late records that far past the end, also in `records`.
         """
         request = resolver.ResolveWindowRequest(
             source=self._source, isolation_level=self._isolation, accept_staleness_ms=self._accept_staleness_ms
         )
-        request.scan.allow_bounded = allow_bounded
+        request.scan.CopyFrom(common.ScanOptions(allow_bounded=allow_bounded, max_bytes=scan_bytes))
+        if max_lateness is not None:
+            request.max_lateness_ms = max_lateness // timedelta(milliseconds=1)
         request.max_staleness_ms = self._accept_staleness_ms or 0  # Includes partitions that were just added.
         topic_ids = {}
         for topic in _names(topics):
@@ -138,7 +167,7 @@ class Client:
             for answer in _checked(result.topic, result).answers
         }
         start, end = _from_ms(results[0].from_ms), _from_ms(results[0].to_ms)
-        return Window(start, end, partitions, topic_ids, self._source, self._isolation)
+        return Window(start, end, partitions, topic_ids, self._source, self._isolation, max_lateness)
 
     def records(
         self,
@@ -152,16 +181,20 @@ class Client:
     ) -> Records:
         """Returns the window's records that pass all filters. `where` maps JSON Pointers to values.
 
-        After a lost connection, the iterator retries for the client's timeout and continues where it stopped.
+        After a lost connection, the iterator retries for the client's timeout and continues where it stopped. A bounded
+        window without `max_lateness` is read to the log end. It reads committed if the window or this client does.
         """
         request = ExportRecordsRequest(source=window._source, isolation_level=window._isolation, key=key, decode=decode)
+        if self._isolation == common.ISOLATION_LEVEL_READ_COMMITTED:
+            request.isolation_level = self._isolation
         if contains is not None:
             request.contains = contains.encode()
         for pointer, value in (where or {}).items():
             request.where.add(pointer=pointer, value=value)
         for name, content in (headers or {}).items():
             request.headers.add(key=name, value=content)
-        return Records(self.export, self._target.server, request, window, self._timeout)
+        resolve = functools.partial(self._call, self.resolver.ResolveTimestamp)
+        return Records(self.export, self._target.server, request, window, self._timeout, resolve)
 
     def commit(
         self,
@@ -241,6 +274,9 @@ class Client:
             request.isolation_level = common.ISOLATION_LEVEL_READ_COMMITTED
         request.queries.add(topic=topic).position.at_or_after.CopyFrom(_point(time))
         result = self.using(timeout=timeout)._call(self.resolver.ResolveTimestamp, request).results[0]
+        if _may_be_new(result):
+            request.max_staleness_ms = _MAX_PARTITION_LIST_AGE_MS
+            result = self.using(timeout=timeout)._call(self.resolver.ResolveTimestamp, request).results[0]
         if result.HasField("error"):
             raise LookupFailed(topic, result.error)
         if result.HasField("columns"):
@@ -284,6 +320,11 @@ class Client:
 
     def __exit__(self, *exception: object) -> None:
         self.close()
+
+
+def _may_be_new(result: resolver.TimestampQueryResult) -> bool:
+    """The server looks for an unknown topic in Kafka only if the request limits staleness."""
+    return result.error.reason == errors_pb2.ERROR_REASON_UNKNOWN_TOPIC
 
 
 def _names(topics: str | Iterable[str]) -> list[str]:

@@ -15,24 +15,31 @@ class SeekOnce:
     It commits that offset, so that a rebalance before the first record does not lose it. Consumers in one process share
     one instance. Processes cannot share it, so several instances of a program set `keep_progress`: a partition then
     moves only if the group has not committed beyond its start offset.
+
+    A partition that was added after the lookup starts at its beginning, unless the group has an offset for it.
     """
 
     def __init__(self, offsets: Mapping[TopicPartition, StartOffset], *, keep_progress: bool = False) -> None:
         self._pending = {partition: start.offset for partition, start in offsets.items()}
         self._keep_progress = keep_progress
+        self._last_partitions = dict(sorted(self._pending))
         self._committed_at_seek: dict[TopicPartition, int] = {}
 
     def __call__(
         self, consumer: "confluent_kafka.Consumer", partitions: "list[confluent_kafka.TopicPartition]"
     ) -> None:
-        from confluent_kafka import KafkaError, KafkaException
+        from confluent_kafka import OFFSET_BEGINNING, KafkaError, KafkaException
 
         first = [each for each in partitions if (each.topic, each.partition) in self._pending]
-        if not first:
+        added = [each for each in partitions if each.partition > self._last_partitions.get(each.topic, each.partition)]
+        if not first and not added:
             return
-        committed = consumer.committed(first)
+        committed = consumer.committed(first + added)
         _raise_first_error(committed)
         progress = {(each.topic, each.partition): each.offset for each in committed}
+        for each in added:
+            if progress[each.topic, each.partition] < 0:
+                each.offset = OFFSET_BEGINNING
         for each in first:
             key = TopicPartition(each.topic, each.partition)
             # If the hook's own commit failed earlier, a different offset means that a consumer has made progress.
@@ -45,6 +52,8 @@ class SeekOnce:
             if error.args[0].code() != KafkaError._STATE:
                 raise
             consumer.incremental_assign(partitions)
+        if not first:
+            return
         try:
             _raise_first_error(consumer.commit(offsets=first, asynchronous=False) or [])
         except KafkaException as error:

@@ -2,9 +2,9 @@
 
 import json
 import time
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any
 
@@ -16,6 +16,9 @@ from whence.retry import wait_to_retry
 from whence.v1.export_service_pb2 import ExportRange, ExportRecordsRequest, ExportRecordsResponse
 from whence.v1.export_service_pb2_grpc import ExportServiceStub
 from whence.v1.log_service_pb2 import ReadRecord
+from whence.v1.resolver_service_pb2 import ResolveTimestampRequest, ResolveTimestampResponse, TimestampAnswer
+
+_Resolve = Callable[[ResolveTimestampRequest], ResolveTimestampResponse]
 
 
 @dataclass(frozen=True)
@@ -48,15 +51,29 @@ class Records(Iterator[Record]):
 
     Its counts explain a short or empty result: the records that were `examined`, and those that were omitted because
     they were `undecodable`, `not_json` for a `where` filter, or `without_event_time`. Any of those three raises
-    RecordsOmitted after the last match.
+    RecordsOmitted after the last match. Matches may also be missing, without an error, if records with a schema ID were
+    `searched_as_bytes` or an `open_transaction` holds records back.
     """
 
     def __init__(
-        self, export: ExportServiceStub, server: str, request: ExportRecordsRequest, window: Window, timeout: float
+        self,
+        export: ExportServiceStub,
+        server: str,
+        request: ExportRecordsRequest,
+        window: Window,
+        timeout: float,
+        resolve: _Resolve | None = None,
     ) -> None:
-        self.examined = self.undecodable = self.not_json = self.without_event_time = 0
+        self.examined = self.undecodable = self.not_json = self.without_event_time = self.searched_as_bytes = 0
+        self.open_transaction = window.open_transaction
+        self._fields_found: dict[str, bool] = {}
         request.from_ms, request.to_ms = _to_ms(window.start), _to_ms(window.end)
-        self._records = self._resume(export, server, request, _ranges(window), timeout)
+        self._records = self._resume(export, server, request, self._ranges(request, window, resolve), timeout)
+
+    @property
+    def absent_fields(self) -> list[str]:
+        """The `where` pointers that none of the JSON values tested so far has."""
+        return [pointer for pointer, found in self._fields_found.items() if not found]
 
     def __next__(self) -> Record:
         return next(self._records)
@@ -70,10 +87,10 @@ class Records(Iterator[Record]):
         export: ExportServiceStub,
         server: str,
         request: ExportRecordsRequest,
-        ranges: list[ExportRange],
+        planned: Iterator[ExportRange],
         timeout: float,
     ) -> Generator[Record, None, None]:
-        attempt, deadline = 0, 0.0
+        ranges, attempt, deadline = list(planned), 0, 0.0
         while ranges := [each for each in ranges if each.start_offset < each.end_offset]:
             del request.ranges[:]
             request.ranges.extend(ranges)
@@ -105,6 +122,10 @@ class Records(Iterator[Record]):
             raise ServerTooOld("the server ignored `decode`, `headers` or `where`; upgrade it")
         self.examined += response.counts.examined
         self.not_json += response.counts.not_json
+        self.searched_as_bytes += response.counts.searched_as_bytes
+        if response.counts.json:
+            for field, count in zip(request.where, response.counts.with_field, strict=False):
+                self._fields_found[field.pointer] = count > 0 or self._fields_found.get(field.pointer, False)
         self.undecodable += response.undecodable_omitted_count
         self.without_event_time += response.without_event_time_count
         for chunk in response.chunks:
@@ -115,19 +136,40 @@ class Records(Iterator[Record]):
             if chunk.HasField("last_leader_epoch"):
                 remaining.last_leader_epoch = chunk.last_leader_epoch
 
+    def _ranges(self, request: ExportRecordsRequest, window: Window, resolve: _Resolve | None) -> Iterator[ExportRange]:
+        """Includes the offsets that a bounded window did not search, up to its maximum lateness."""
+        limits = _limits(request, window, resolve) if resolve else {}
+        for (topic, partition), found in window.partitions.items():
+            start, end = found.start_offset, found.end_offset
+            limit = limits.get((topic, partition), TimestampAnswer())
+            if rest := found._unsearched:
+                start = min(start, rest.start_offset) if start < end else rest.start_offset
+                end = max(end, min(rest.end_offset, limit.offset) if limit.HasField("record") else rest.end_offset)
+            stable_end = limit.bounds.end_offset
+            if request.isolation_level != window._isolation and limit.HasField("bounds") and stable_end < end:
+                end, self.open_transaction = stable_end, True
+            topic_id = window._topic_ids[topic]
+            yield ExportRange(topic=topic, topic_id=topic_id, partition=partition, start_offset=start, end_offset=end)
 
-def _ranges(window: Window) -> list[ExportRange]:
-    """Includes the offsets that a bounded window did not search, so that no late record is missed."""
-    ranges = []
-    for (topic, partition), found in window.partitions.items():
-        start, end = found.start_offset, found.end_offset
-        if rest := found._unsearched:
-            start, end = min(start, rest.start_offset) if start < end else rest.start_offset, max(end, rest.end_offset)
-        topic_id = window._topic_ids[topic]
-        ranges.append(
-            ExportRange(topic=topic, topic_id=topic_id, partition=partition, start_offset=start, end_offset=end)
-        )
-    return ranges
+
+def _limits(export: ExportRecordsRequest, window: Window, resolve: _Resolve) -> dict[tuple[str, int], TimestampAnswer]:
+    """Looks up each partition's readable end and its first record past the maximum lateness, if either is needed."""
+    if window._max_lateness is None and export.isolation_level == window._isolation:
+        return {}
+    request = ResolveTimestampRequest(
+        source=export.source,
+        isolation_level=export.isolation_level,
+        allow_unusual_time=True,
+        no_index=True,
+        accept_staleness_ms=0,
+    )
+    for topic in window._topic_ids:
+        position = request.queries.add(topic=topic).position
+        if window._max_lateness is None:
+            position.latest.SetInParent()
+        else:
+            position.at_or_after.epoch_ms = export.to_ms + window._max_lateness // timedelta(milliseconds=1)
+    return {(result.topic, each.partition): each for result in resolve(request).results for each in result.answers}
 
 
 def _record(source: ExportRange, record: ReadRecord) -> Record:

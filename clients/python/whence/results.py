@@ -37,11 +37,16 @@ class Marks:
     """The time since the server's replica was last known to be complete."""
     compaction_check_age: timedelta | None
     """For a compacted topic, how long ago the server last checked for removed records."""
+    open_transaction: bool = False
+    """An open transaction may hold back records of a read-committed window."""
+    future_timestamp: bool = False
+    """The record at a start offset is dated in the future, so older records may follow it."""
 
     @classmethod
     def _of(cls, answer: resolver.TimestampAnswer | resolver.WindowAnswer) -> "Marks":
         ages = _duration(answer, "staleness_ms"), _duration(answer, "compaction_check_age_ms")
-        return cls(answer.start_cut, answer.untimed_count, answer.HasField("bounded"), *ages)
+        flags = getattr(answer, "open_transaction", False), getattr(answer, "future_timestamp", False)
+        return cls(answer.start_cut, answer.untimed_count, answer.HasField("bounded"), *ages, *flags)
 
 
 @dataclass(frozen=True)
@@ -81,6 +86,7 @@ class Window:
     _topic_ids: dict[str, str]
     _source: str
     _isolation: common.IsolationLevel
+    _max_lateness: timedelta | None = None
 
     @property
     def count(self) -> int | None:
@@ -91,6 +97,11 @@ class Window:
     def deleted_records(self) -> bool:
         """Whether deleted records could have been in the window."""
         return any(each.marks.deleted_records for each in self.partitions.values())
+
+    @property
+    def open_transaction(self) -> bool:
+        """Whether an open transaction may hold back records of the window."""
+        return any(each.marks.open_transaction for each in self.partitions.values())
 
 
 @dataclass(frozen=True)

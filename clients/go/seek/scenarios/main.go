@@ -3,12 +3,17 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"os"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -23,7 +28,7 @@ var (
 
 func main() {
 	commands := map[string]func(*whence.Client, []string){
-		"consume": consume, "records": records, "reset": reset, "failures": failures,
+		"consume": consume, "records": records, "reset": reset, "failures": failures, "queries": queries,
 	}
 	commands[os.Args[2]](must(whence.NewClient(whence.Target{Server: os.Args[1]})), os.Args[3:])
 }
@@ -55,6 +60,10 @@ func consume(client *whence.Client, args []string) {
 	bootstrap, name, mode, topics := args[0], args[1], args[2], args[3:]
 	seek := whence.NewSeekOnce(must(client.StartOffsets(ctx, topics, at)))
 	seek.KeepProgress = mode == "keep"
+	if mode == "wait" {
+		fmt.Println("resolved offsets")
+		must(bufio.NewReader(os.Stdin).ReadString('\n'))
+	}
 	config := sarama.NewConfig()
 	config.Consumer.Group.Heartbeat.Interval = 100 * time.Millisecond
 	group := must(sarama.NewConsumerGroup([]string{bootstrap}, name, config))
@@ -116,6 +125,66 @@ func failures(client *whence.Client, args []string) {
 	unreachable := must(whence.NewClient(whence.Target{Server: args[0], ConnectTimeout: 200 * time.Millisecond}))
 	_, err := unreachable.Using(whence.Options{Timeout: 10 * time.Minute}).Lag(ctx, group)
 	fmt.Println(err)
+}
+
+func queries(client *whence.Client, _ []string) {
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan() && lines.Text() != ""; {
+		words, options := strings.Fields(lines.Text()), map[string]string{}
+		for _, word := range words[1:] {
+			name, value, _ := strings.Cut(word, "=")
+			options[name] = cmp.Or(value, "true")
+		}
+		printReason(nil, describe(client, words[:1], options))
+	}
+}
+
+func describe(client *whence.Client, topics []string, options map[string]string) error {
+	client = client.Using(whence.Options{Source: options["source"], ReadCommitted: options["committed"] != ""})
+	client = client.Using(whence.Options{Timeout: 2 * time.Minute})
+	seconds := func(text string) time.Duration { return must(time.ParseDuration(text + "s")) }
+	start := at.Add(seconds(cmp.Or(options["from"], "0")))
+	if options["start"] != "" {
+		offsets, err := client.StartOffsets(ctx, topics, start)
+		if first, ok := offsets[whence.TopicPartition{Topic: topics[0]}]; ok {
+			printResult(fmt.Sprint("offset=", first.Offset), map[string]bool{"future": first.Marks.FutureTimestamp})
+		}
+		return err
+	}
+	query := whence.WindowQuery{Topics: topics, Start: start, End: start.Add(seconds(cmp.Or(options["for"], "10")))}
+	if text, ok := options["lateness"]; ok {
+		query.MaxLateness = new(seconds(text))
+	}
+	if text, ok := options["bytes"]; ok {
+		query.ScanBytes = new(must(strconv.ParseInt(text, 10, 64)))
+	}
+	window, err := client.Window(ctx, query)
+	if err != nil {
+		return err
+	}
+	filter, count := whence.Filter{Contains: options["contains"]}, 0
+	if pointer, ok := options["where"]; ok {
+		filter.Where = map[string]string{pointer: "1"}
+	}
+	found := client.Using(whence.Options{ReadCommitted: options["committed-reader"] != ""}).Records(window, filter)
+	for record, err := range found.All(ctx) {
+		must(record, err)
+		count++
+	}
+	_, known := window.Count()
+	printResult(fmt.Sprint("records=", count), map[string]bool{
+		"bounded": !known, "deleted": window.DeletedRecords(), "open-window": window.OpenTransaction(),
+		"open-records": found.OpenTransaction, "as-bytes": found.SearchedAsBytes > 0, "absent": len(found.AbsentFields()) > 0,
+	})
+	return nil
+}
+
+func printResult(result string, marks map[string]bool) {
+	for _, name := range slices.Sorted(maps.Keys(marks)) {
+		if marks[name] {
+			result += " " + name
+		}
+	}
+	fmt.Println("result", result)
 }
 
 func printReason(_ any, err error) {

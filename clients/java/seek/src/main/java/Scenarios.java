@@ -5,6 +5,7 @@ import io.whence.client.Guards;
 import io.whence.client.LookupException;
 import io.whence.client.PartitionId;
 import io.whence.client.RecordsOmittedException;
+import io.whence.client.Scan;
 import io.whence.client.SeekOnce;
 import io.whence.client.WhenceClient;
 import java.io.IOException;
@@ -13,7 +14,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Scanner;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -24,9 +28,11 @@ public final class Scenarios {
   public static void main(String[] args) throws IOException {
     try (var client = WhenceClient.connect(args[0])) {
       switch (args[1]) {
-        case "consume" -> consume(client, args[2], args[3], args[4], List.of(args[5], args[6]));
+        case "consume" ->
+            consume(client, args[2], args[3], args[4], List.of(args).subList(5, args.length));
         case "records" -> records(client, args[2]);
         case "reset" -> reset(client, args[2], args[3]);
+        case "queries" -> queries(client);
         default -> failures(client, args[2], args[3]);
       }
     }
@@ -37,6 +43,10 @@ public final class Scenarios {
       throws IOException {
     var start = client.startOffsets(topics, TIME);
     var seek = mode.equals("keep") ? SeekOnce.keepingProgress(start) : SeekOnce.to(start);
+    if (mode.equals("wait")) {
+      System.out.println("resolved offsets");
+      System.in.read();
+    }
     Map<String, Object> settings =
         Map.of(
             "bootstrap.servers",
@@ -120,6 +130,63 @@ public final class Scenarios {
     } catch (CallException e) {
       System.out.println(e.getMessage());
     }
+  }
+
+  private static void queries(WhenceClient connection) {
+    var lines = new Scanner(System.in);
+    for (String line = lines.nextLine(); !line.isEmpty(); line = lines.nextLine()) {
+      var words = List.of(line.split(" "));
+      Map<String, String> options = new TreeMap<>();
+      words.stream()
+          .skip(1)
+          .forEach(word -> options.put(word.split("=")[0], word.replaceFirst(".*=", "")));
+      var named = connection.withSource(options.getOrDefault("source", ""));
+      var client =
+          (options.containsKey("committed") ? named.withReadCommitted() : named)
+              .withTimeouts(Duration.ofMinutes(2), Duration.ofMinutes(2));
+      printReason(() -> describe(client, words.get(0), options));
+    }
+  }
+
+  private static void describe(WhenceClient client, String topic, Map<String, String> options) {
+    var start = TIME.plusSeconds(Long.parseLong(options.getOrDefault("from", "0")));
+    if (options.containsKey("start")) {
+      var first =
+          client.startOffsets(List.of(topic), start).partitions().get(new PartitionId(topic, 0));
+      printResult("offset=" + first.offset(), Map.of("future", first.marks().futureTimestamp()));
+      return;
+    }
+    var scan = Scan.EXACT;
+    var filter = Filter.ALL;
+    var reader = client;
+    for (var option : options.entrySet()) {
+      String value = option.getValue();
+      switch (option.getKey()) {
+        case "lateness" -> scan = scan.maxLateness(Duration.ofSeconds(Long.parseLong(value)));
+        case "bytes" -> scan = scan.bytes(Long.parseLong(value));
+        case "contains" -> filter = filter.contains(value);
+        case "where" -> filter = filter.where(value, "1");
+        case "committed-reader" -> reader = client.withReadCommitted();
+        default -> {}
+      }
+    }
+    var end = start.plusSeconds(Long.parseLong(options.getOrDefault("for", "10")));
+    var window = client.window(List.of(topic), start, end, scan);
+    var found = reader.records(window, filter);
+    printResult(
+        "records=" + StreamSupport.stream(found.spliterator(), false).count(),
+        Map.of(
+            "bounded", window.count().isEmpty(),
+            "deleted", window.deletedRecords(),
+            "open-window", window.openTransaction(),
+            "open-records", found.openTransaction(),
+            "as-bytes", found.searchedAsBytes() > 0,
+            "absent", !found.absentFields().isEmpty()));
+  }
+
+  private static void printResult(String result, Map<String, Boolean> marks) {
+    var names = marks.keySet().stream().filter(marks::get).sorted();
+    System.out.println(names.reduce("result " + result, (line, name) -> line + " " + name));
   }
 
   private static void printReason(Runnable call) {

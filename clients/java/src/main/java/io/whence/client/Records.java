@@ -7,11 +7,20 @@ import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ExportServiceGrpc;
+import io.whence.v1.LatestPosition;
+import io.whence.v1.Position;
+import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.ResolverServiceGrpc;
+import io.whence.v1.TimestampAnswer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Queue;
+import java.util.TreeMap;
 
 /**
  * Yields each partition's matching records in offset order, exactly once. After a lost connection,
@@ -29,9 +38,13 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
   private final Calls calls;
   private final ExportRecordsRequest.Builder request;
   private final Queue<LogRecord> received = new ArrayDeque<>();
+  private final Window window;
+  private final Map<String, Long> fieldCounts = new TreeMap<>();
+  private long searchedAsBytes;
+  private boolean openTransaction;
   private Counts counts = new Counts(0, 0, 0, 0);
 
-  /** The unread offsets, in the order of the current call's ranges. */
+  /** The unread offsets, in the order of the current call's ranges. Null before the first read. */
   private List<ExportRange.Builder> ranges;
 
   private BlockingClientCall<?, ExportRecordsResponse> call;
@@ -41,8 +54,24 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
     this.calls = calls;
     this.request =
         request.setFromMs(window.start().toEpochMilli()).setToMs(window.end().toEpochMilli());
-    request.setSource(window.source).setIsolationLevel(window.isolation);
-    this.ranges = window.exportRanges().stream().map(ExportRange::toBuilder).toList();
+    request.setSource(window.source);
+    this.window = window;
+    openTransaction = window.openTransaction();
+  }
+
+  /** Counts the records with a schema ID that did not match so far, but might when decoded. */
+  public long searchedAsBytes() {
+    return searchedAsBytes;
+  }
+
+  /** Returns whether an open transaction may hold back records. Check it after iterating. */
+  public boolean openTransaction() {
+    return openTransaction;
+  }
+
+  /** Returns the {@link Filter#where} pointers that none of the JSON values tested so far has. */
+  public List<String> absentFields() {
+    return fieldCounts.keySet().stream().filter(pointer -> fieldCounts.get(pointer) == 0).toList();
   }
 
   /** Returns the counts so far. */
@@ -55,6 +84,9 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
+        if (ranges == null) {
+          planRanges();
+        }
         while (received.isEmpty() && !ranges.isEmpty()) {
           receive();
         }
@@ -74,6 +106,49 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
         return received.remove();
       }
     };
+  }
+
+  private void planRanges() {
+    boolean isStricter = request.getIsolationLevel() != window.isolation;
+    Map<PartitionId, TimestampAnswer> limits =
+        isStricter || window.maxLatenessMs.isPresent() ? limits() : Map.of();
+    ranges = new ArrayList<>();
+    for (PartitionId id : window.partitions().keySet()) {
+      var limit = limits.getOrDefault(id, TimestampAnswer.getDefaultInstance());
+      var range = window.exportRange(id, limit.hasRecord() ? limit.getOffset() : Long.MAX_VALUE);
+      long stableEnd = limit.getBounds().getEndOffset();
+      if (isStricter && limit.hasBounds() && stableEnd < range.getEndOffset()) {
+        range.setEndOffset(stableEnd);
+        openTransaction = true;
+      }
+      ranges.add(range);
+    }
+  }
+
+  /** Looks up each partition's readable end and its first record past the maximum lateness. */
+  private Map<PartitionId, TimestampAnswer> limits() {
+    var position = Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
+    window.maxLatenessMs.ifPresent(
+        ms -> position.setAtOrAfter(Fields.point(window.end().plusMillis(ms))));
+    var lookup =
+        ResolveTimestampRequest.newBuilder()
+            .setSource(window.source)
+            .setIsolationLevel(request.getIsolationLevel())
+            .setNoIndex(true)
+            .setAcceptStalenessMs(0);
+    for (String topic : window.topicIds.keySet()) {
+      lookup.addQueriesBuilder().setTopic(topic).setPosition(position);
+    }
+    var response =
+        calls.lookup(
+            ResolverServiceGrpc::newBlockingStub, stub -> stub.resolveTimestamp(lookup.build()));
+    Map<PartitionId, TimestampAnswer> limits = new HashMap<>();
+    for (var result : response.getResultsList()) {
+      for (var answer : result.getAnswersList()) {
+        limits.put(new PartitionId(result.getTopic(), answer.getPartition()), answer);
+      }
+    }
+    return limits;
   }
 
   private void receive() {
@@ -130,6 +205,11 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
             counts.undecodable() + response.getUndecodableOmittedCount(),
             counts.notJson() + response.getCounts().getNotJson(),
             counts.withoutEventTime() + response.getWithoutEventTimeCount());
+    var added = response.getCounts();
+    searchedAsBytes += added.getSearchedAsBytes();
+    for (int i = 0; added.getJson() > 0 && i < added.getWithFieldCount(); i++) {
+      fieldCounts.merge(request.getWhere(i).getPointer(), added.getWithField(i), Long::sum);
+    }
     for (var chunk : response.getChunksList()) {
       ExportRange.Builder range = ranges.get(chunk.getRangeIndex());
       chunk

@@ -15,11 +15,14 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 /**
  * Moves each partition of a subscribed consumer to its start offset when it is first assigned. It
  * commits that offset, so that a rebalance before the first record does not lose it. Consumers in
- * one process share one instance. Only this class needs kafka-clients. Thread-safe.
+ * one process share one instance. A partition that was added after the lookup starts at its
+ * beginning, unless the group has an offset for it. Only this class needs kafka-clients.
+ * Thread-safe.
  */
 public final class SeekOnce {
   private final Map<TopicPartition, Long> pending = new ConcurrentHashMap<>();
   private final Map<TopicPartition, Long> committedAtSeek = new ConcurrentHashMap<>();
+  private final Map<String, Integer> lastPartitions = new HashMap<>();
   private final boolean keepProgress;
 
   private SeekOnce(StartOffsets start, boolean keepProgress) {
@@ -27,6 +30,7 @@ public final class SeekOnce {
         .offsets()
         .forEach(
             (id, offset) -> pending.put(new TopicPartition(id.topic(), id.partition()), offset));
+    pending.keySet().forEach(id -> lastPartitions.merge(id.topic(), id.partition(), Math::max));
     this.keepProgress = keepProgress;
   }
 
@@ -57,6 +61,7 @@ public final class SeekOnce {
 
   /** For an application's own listener: call this from {@code onPartitionsAssigned}. */
   public void seek(Consumer<?, ?> consumer, Collection<TopicPartition> assigned) {
+    seekAddedPartitions(consumer, assigned);
     Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
     for (TopicPartition partition : assigned) {
       Long offset = pending.get(partition);
@@ -83,6 +88,15 @@ public final class SeekOnce {
       pending.keySet().removeAll(starts.keySet());
     } catch (RebalanceInProgressException | CommitFailedException e) {
       // The next assignment seeks again.
+    }
+  }
+
+  private void seekAddedPartitions(Consumer<?, ?> consumer, Collection<TopicPartition> assigned) {
+    for (TopicPartition each : assigned) {
+      if (each.partition() > lastPartitions.getOrDefault(each.topic(), Integer.MAX_VALUE)
+          && consumer.committed(Set.of(each)).get(each) == null) {
+        consumer.seekToBeginning(Set.of(each));
+      }
     }
   }
 }

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.ErrorReason;
 import io.whence.v1.FallbackChoice;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GroupOffsetsServiceGrpc;
@@ -13,10 +14,10 @@ import io.whence.v1.PartitionError;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
-import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolverServiceGrpc;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampColumns;
+import io.whence.v1.TimestampQueryResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,10 +111,17 @@ public final class WhenceClient implements AutoCloseable {
     }
     var response = resolve(request.build());
     if (response.getResultsList().stream()
-        .anyMatch(result -> result.getPartitionListAgeMs() > MAX_PARTITION_LIST_AGE_MS)) {
+        .anyMatch(
+            result ->
+                result.getPartitionListAgeMs() > MAX_PARTITION_LIST_AGE_MS || mayBeNew(result))) {
       response = resolve(request.setMaxStalenessMs(MAX_PARTITION_LIST_AGE_MS).build());
     }
     return StartOffsets.of(response);
+  }
+
+  /** The server looks for an unknown topic in Kafka only if the request limits staleness. */
+  private static boolean mayBeNew(TimestampQueryResult result) {
+    return result.getError().getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC;
   }
 
   private ResolveTimestampResponse resolve(ResolveTimestampRequest request) {
@@ -125,19 +133,19 @@ public final class WhenceClient implements AutoCloseable {
    * Returns the offsets and counts of {@code [start, end)}. Fails beyond the server's scan budget.
    */
   public Window window(Collection<String> topics, Instant start, Instant end) {
-    return window(topics, start, end, false);
+    return window(topics, start, end, Scan.EXACT);
   }
 
   /** Like {@link #window}, but marks a range as bounded if it exceeds the scan budget. */
   public Window boundedWindow(Collection<String> topics, Instant start, Instant end) {
-    return window(topics, start, end, true);
+    return window(topics, start, end, Scan.BOUNDED);
   }
 
-  private Window window(
-      Collection<String> topics, Instant start, Instant end, boolean allowBounded) {
-    var request = ResolveWindowRequest.newBuilder().setSource(source).setIsolationLevel(isolation);
+  /** Returns a window with other limits on its scan. */
+  public Window window(Collection<String> topics, Instant start, Instant end, Scan scan) {
+    var request = scan.request().setSource(source).setIsolationLevel(isolation);
     acceptStalenessMs.ifPresent(request::setAcceptStalenessMs);
-    request.getScanBuilder().setAllowBounded(allowBounded);
+
     // Includes partitions that were just added.
     request.setMaxStalenessMs(acceptStalenessMs.orElse(0));
     Map<String, String> topicIds = new TreeMap<>();
@@ -160,12 +168,19 @@ public final class WhenceClient implements AutoCloseable {
         calls.lookup(
             ResolverServiceGrpc::newBlockingStub, stub -> stub.resolveWindow(request.build())),
         topicIds,
-        isolation);
+        request.build());
   }
 
-  /** Returns the window's records that pass the filter. */
+  /**
+   * Returns the window's records that pass the filter. A bounded window without a maximum lateness
+   * is read to the log end. It reads committed if the window or this client does.
+   */
   public Records records(Window window, Filter filter) {
-    return new Records(calls, filter.request(), window);
+    boolean committed = isolation == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
+    return new Records(
+        calls,
+        filter.request().setIsolationLevel(committed ? isolation : window.isolation),
+        window);
   }
 
   /**
@@ -268,11 +283,12 @@ public final class WhenceClient implements AutoCloseable {
     var request = ResolveTimestampRequest.newBuilder().setSource(source).setColumnar(true);
     var query = request.setIsolationLevel(isolation).addQueriesBuilder().setTopic(topic);
     query.getPositionBuilder().getAtOrAfterBuilder().setRfc3339(time.toString());
-    var result =
-        ResolverServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(timeout)
-            .resolveTimestamp(request.build())
-            .getResults(0);
+    var stub = ResolverServiceGrpc.newBlockingStub(channel).withDeadlineAfter(timeout);
+    var result = stub.resolveTimestamp(request.build()).getResults(0);
+    if (mayBeNew(result)) {
+      request.setMaxStalenessMs(MAX_PARTITION_LIST_AGE_MS);
+      result = stub.resolveTimestamp(request.build()).getResults(0);
+    }
     if (result.hasError()) {
       throw new LookupException(topic, result.getError());
     }

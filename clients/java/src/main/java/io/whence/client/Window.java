@@ -2,13 +2,13 @@ package io.whence.client;
 
 import io.whence.v1.ExportRange;
 import io.whence.v1.IsolationLevel;
+import io.whence.v1.OffsetRange;
+import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.WindowAnswer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -25,48 +25,39 @@ public final class Window {
 
   final String source;
   final IsolationLevel isolation;
+  final OptionalLong maxLatenessMs;
+  final Map<String, String> topicIds;
   private final Instant start;
   private final Instant end;
   private final Map<PartitionId, Range> partitions = new LinkedHashMap<>();
-  private final List<ExportRange> exportRanges = new ArrayList<>();
+  private final Map<PartitionId, OffsetRange> unsearched = new LinkedHashMap<>();
 
-  Window(ResolveWindowResponse response, Map<String, String> topicIds, IsolationLevel isolation) {
+  Window(
+      ResolveWindowResponse response, Map<String, String> topicIds, ResolveWindowRequest request) {
     this.source = response.getSource();
-    this.isolation = isolation;
+    this.isolation = request.getIsolationLevel();
+    this.maxLatenessMs = Fields.number(request.hasMaxLatenessMs(), request.getMaxLatenessMs());
+    this.topicIds = topicIds;
     start = Instant.ofEpochMilli(response.getResults(0).getFromMs());
     end = Instant.ofEpochMilli(response.getResults(0).getToMs());
     for (var result : response.getResultsList()) {
       Fields.check(result.getTopic(), result.hasError(), result.getError());
       for (WindowAnswer answer : result.getAnswersList()) {
-        add(
-            new PartitionId(result.getTopic(), answer.getPartition()),
-            topicIds.get(result.getTopic()),
-            answer);
+        add(new PartitionId(result.getTopic(), answer.getPartition()), answer);
       }
     }
   }
 
-  private void add(PartitionId id, String topicId, WindowAnswer answer) {
+  private void add(PartitionId id, WindowAnswer answer) {
     Fields.check(id, answer.hasError(), answer.getError());
     long first = answer.getRange().getStartOffset();
     long last = answer.getRange().getEndOffset();
     var count =
         Fields.number(!answer.hasBounded(), answer.getRecordCount() - answer.getOutsideCount());
     partitions.put(id, new Range(first, last, count, Marks.of(answer)));
-    // Read the offsets that a bounded window did not search too, so that no late record is missed.
     if (answer.getBounded().hasUnsearched()) {
-      var rest = answer.getBounded().getUnsearched();
-      first = first < last ? Math.min(first, rest.getStartOffset()) : rest.getStartOffset();
-      last = Math.max(last, rest.getEndOffset());
+      unsearched.put(id, answer.getBounded().getUnsearched());
     }
-    exportRanges.add(
-        ExportRange.newBuilder()
-            .setTopic(id.topic())
-            .setTopicId(topicId)
-            .setPartition(id.partition())
-            .setStartOffset(first)
-            .setEndOffset(last)
-            .build());
   }
 
   public Instant start() {
@@ -93,7 +84,25 @@ public final class Window {
     return partitions.values().stream().anyMatch(range -> range.marks().deletedRecords());
   }
 
-  List<ExportRange> exportRanges() {
-    return exportRanges;
+  /** Returns whether an open transaction may hold back records of the window. */
+  public boolean openTransaction() {
+    return partitions.values().stream().anyMatch(range -> range.marks().openTransaction());
+  }
+
+  /** Includes the offsets below {@code searchEnd} that a bounded window did not search. */
+  ExportRange.Builder exportRange(PartitionId id, long searchEnd) {
+    long first = partitions.get(id).startOffset();
+    long last = partitions.get(id).endOffset();
+    OffsetRange rest = unsearched.get(id);
+    if (rest != null) {
+      first = first < last ? Math.min(first, rest.getStartOffset()) : rest.getStartOffset();
+      last = Math.max(last, Math.min(rest.getEndOffset(), searchEnd));
+    }
+    return ExportRange.newBuilder()
+        .setTopic(id.topic())
+        .setTopicId(topicIds.get(id.topic()))
+        .setPartition(id.partition())
+        .setStartOffset(first)
+        .setEndOffset(last);
   }
 }

@@ -11,7 +11,7 @@ import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ExportServiceGrpc;
-import io.whence.v1.IsolationLevel;
+import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,7 +47,7 @@ class RecordsTest {
     var result = response.addResultsBuilder().setTopic("orders");
     result.addAnswersBuilder().getRangeBuilder().setEndOffset(10);
     return new Window(
-        response.build(), Map.of("orders", ""), IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED);
+        response.build(), Map.of("orders", ""), ResolveWindowRequest.getDefaultInstance());
   }
 
   /** Fails after the first chunk, and ends the second call at once. */
