@@ -94,7 +94,7 @@ export async function onDemandTests(t, server, browser) {
   await t.test('a short window is counted, and a long one estimated, within 20 MB each', async () => {
     for (const [minutes, maxBytes, total, note] of /** @type {const} */ ([
       [5, '8388608', '≥ 450', 'The window may lack late records'],
-      [240, '0', '≈ 21,600', "the window's count are estimated"],
+      [240, '8388608', '≈ 21,600', "the window's count are estimated"],
     ])) {
       const before = await downloadedBytes();
       const resolving = page.waitForRequest('**/ResolveWindow');
@@ -174,12 +174,53 @@ export async function onDemandTests(t, server, browser) {
     await open({ ...big, last: '7d' });
     await sees(/compaction has removed.*omits tiered storage.*above this server's limit of 15\sMB/);
     await click('Estimate tiered storage');
-    await sees(/from offsets\. An index needs/);
+    await sees(/from offsets, so late records count where they were appended\. An index needs/);
     await open({ ...big, last: '7d', from: start + 3 * HOUR, to: start + 3 * HOUR + MINUTE });
     await sees(/Make window exact \(downloads about 1[01](\.\d)?\sMB\)/);
     await sees('≈ 27,000 records');
     for (const rpc of ['GetHistogram', 'DescribeTopic']) await page.unroute(`**/${rpc}`);
     await click('Refresh');
+  });
+
+  await t.test('a window that starts early in its chart is also priced alone', async () => {
+    await open({ ...big, last: '1d', from: start + HOUR, to: start + HOUR + 35 * MINUTE });
+    await sees(/Make window exact \(downloads about 2[12]/);
+  });
+
+  await t.test('a transactional topic shows its warnings, its last data record and readable text', async () => {
+    const marked = { ...big, topic: `lazy-marked-${id}` };
+    await grpc.log.createTopic({ source: 'live', topic: marked.topic, partitionCount: 1 });
+    const records = [String.raw`{"city":"Z\u00fcrich \\u00fc \u202e"}`, '\0\0\0\0\x07\x02'].map((text) => ({
+      timestampMs: BigInt(start + 500),
+      value: Buffer.from(text),
+    }));
+    await grpc.log.append({ source: 'live', entries: [{ topic: marked.topic, partition: 0, records }] });
+    await eventually(() => grpc.log.describeTopic(marked));
+    // Append cannot write transactions.
+    const calls = /\/(DescribeTopic|GetHistogram|ResolveWindow)$/;
+    await page.route(calls, async (route) => {
+      const json = await (await route.fetch()).json();
+      if (json.maxTimestampMs) json.maxTimestampMs = String(id);
+      if (json.estimate) json.estimate.warnings = ['ESTIMATE_WARNING_TRANSACTIONS'];
+      if (json.results) json.results[0].answers[0].openTransaction = true;
+      await route.fulfill({ json });
+    });
+    await open({ ...marked, from: start + 123, to: start + MINUTE, tab: 'records', raw: 1, contains: 'city' });
+    await sees('An open transaction may hold back records in 1 partition');
+    await sees('1 record with a schema ID could only be searched as bytes');
+    await sees(/Last record [56]\s?h/);
+    await sees(String.raw`Zürich \\u00fc \u202e`);
+    assert.ok(
+      await page.getByLabel('From', { exact: true }).evaluate((input) => input.scrollWidth <= input.clientWidth),
+    );
+    await page.unroute(calls);
+
+    await produce(grpc, marked.topic, 0, [start + HOUR]);
+    await grpc.log.startIndex({ ...marked, fromMs: BigInt(start + HOUR) });
+    await eventually(async () => assert.ok((await grpc.log.describeTopic(marked)).partitions[0].index?.completeFromMs));
+    await open({ view: 'status', tab: 'coverage', q: marked.topic });
+    await sees(/Brokers: \S+:\d+ · Index start: on-demand/);
+    await sees(/^From \d{4}-/);
   });
 
   await t.test('browsing starts no index, even after a lookup by another client', async () => {

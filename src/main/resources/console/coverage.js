@@ -34,7 +34,7 @@ export const isFuture = (ms, now) => ms > now + MINUTE;
 /** @param {Histogram} histogram @param {number | undefined} staleFrom */
 export function histogramWarnings({ partitions, serverTimeMs }, staleFrom) {
   const failed = partitions.filter((row) => row.error && !hasNoIndex(row));
-  const truncated = partitions.filter((row) => row.startCut && !row.unindexedBuckets).length;
+  const truncated = partitions.filter((row) => (row.unindexedBuckets ? row.estimate?.startCut : row.startCut)).length;
   return [
     warnings(
       staleFrom !== undefined &&

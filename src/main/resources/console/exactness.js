@@ -44,7 +44,7 @@ function indexRemedy(from, to, title) {
 }
 
 /**
- * Chooses the period to index. A window does not pay for a much longer chart.
+ * Chooses the period to index. A window does not pay for the chart before it.
  * @param {NonNullable<Description['index']>} index @param {Histogram | undefined} chart
  * @param {Window | undefined} window @returns {Remedy}
  */
@@ -72,7 +72,7 @@ function onDemandRemedy({ fromMs: indexedFrom, maxBackfillBytes: limit }, chart,
       controls: html`<a class="button" href=${manage}>Manage index</a>`,
     };
   }
-  const isChartCostly = Number(all.sizeBytes) > Math.min(Number(limit ?? Infinity), 2 * Number(least.sizeBytes));
+  const isChartCostly = Number(all.sizeBytes) > Number(least.sizeBytes);
   return isChartCostly ? indexRemedy(needed, to, 'Make window exact') : indexRemedy(earliest, to, 'Make exact');
 }
 
@@ -121,10 +121,11 @@ export function exactnessNote(description, histogram, result) {
   const estimates = [chart && hasEstimate(chart) && 'chart', parts].filter(Boolean);
   const sentences = [
     estimates.length &&
-      `The ${estimates.join(' and the ')} ${estimates.length > 1 || window?.warnings ? 'are' : 'is'} estimated from offsets.`,
+      `The ${estimates.join(' and the ')} ${estimates.length > 1 || window?.warnings ? 'are' : 'is'} estimated from offsets, so late records count where they were appended.`,
     ...caveats,
     chart && !hasEstimate(chart) && 'The hatched period is not indexed.',
-    window?.answers.some(mayLackRecords) && 'The window may lack late records.',
+    window?.answers.some(mayLackRecords) &&
+      'The window may lack late records; the CLI can search further with --max-lateness.',
     text,
   ];
   const tiered = html`<button @click=${() => navigate({ tiered: 1 })}>Estimate tiered storage</button>`;

@@ -5,6 +5,7 @@ export class RecordCounts {
   #examined = 0;
   #undecodable = 0;
   #notJson = 0;
+  #searchedAsBytes = 0;
   #json = 0;
   /** The pointers that no tested value has had so far. */
   #absent;
@@ -23,6 +24,7 @@ export class RecordCounts {
     this.#undecodable += Number(undecodableOmittedCount);
     this.#examined += Number(counts?.examined ?? 0);
     this.#notJson += Number(counts?.notJson ?? 0);
+    this.#searchedAsBytes += Number(counts?.searchedAsBytes ?? 0);
     this.#json += Number(counts?.json ?? 0);
     this.#pointers.forEach((pointer, i) => {
       if (Number(counts?.withField[i]) > 0) this.#absent.delete(pointer);
@@ -34,6 +36,8 @@ export class RecordCounts {
     return [
       this.#undecodable > 0 && `${plural(this.#undecodable, 'record')} could not be decoded`,
       this.#notJson > 0 && `${plural(this.#notJson, 'record')} had a value that is not JSON`,
+      this.#searchedAsBytes > 0 &&
+        `${plural(this.#searchedAsBytes, 'record')} with a schema ID could only be searched as bytes`,
     ]
       .filter(Boolean)
       .join(', and ');

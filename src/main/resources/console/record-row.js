@@ -2,7 +2,7 @@
 import { time } from './format.js';
 import { html } from './lit-html/lit-html.js';
 import { decoding, headerFormat, keyFormat } from './record-filters.js';
-import { headerNumber, indent, isJson, jsonLine, represent } from './record-text.js';
+import { headerNumber, indent, isJson, jsonLine, represent, unescapeLetters } from './record-text.js';
 import { link, param } from './route.js';
 import { redraw } from './store.js';
 import { sourceCatalog } from './topics.js';
@@ -39,7 +39,10 @@ function headerContent(header) {
 const tag = (text) => text && html`<span class="badge">${text}</span> `;
 
 /** @param {ReturnType<typeof content>} data */
-const oneLine = ({ encoding, text }) => html`${tag(encoding)}<code>${text.slice(0, LINE_CHARACTERS)}</code>`;
+function oneLine({ encoding, text }) {
+  const start = text.slice(0, LINE_CHARACTERS);
+  return html`${tag(encoding)}<code>${start.includes('\\u') && isJson(text) ? unescapeLetters(start) : start}</code>`;
+}
 
 /** @param {string} title @param {ReturnType<typeof content>} data @param {Decoded} [decoded] */
 function expanded(title, { encoding, text }, decoded) {
@@ -48,7 +51,7 @@ function expanded(title, { encoding, text }, decoded) {
   return html`
     <dt>${title} ${tag(schema ? `schema ${schema}` : '')}${tag(encoding)}</dt>
     <dd>
-      ${warnings(decoded?.error)}<pre>${isJson(text) ? indent(start) : start}</pre>
+      ${warnings(decoded?.error)}<pre>${isJson(text) ? unescapeLetters(indent(start)) : start}</pre>
       ${start.length < text.length ? html`<small>Truncated. A copy has all of it.</small>` : ''}
     </dd>`;
 }

@@ -96,6 +96,13 @@ export function indent(json) {
   return parts.join('');
 }
 
+/** Replaces the escapes of visible non-ASCII characters. @param {string} json */
+export const unescapeLetters = (json) =>
+  json.replace(/(?:\\u[\da-fA-F]{4})+|\\./g, (escaped) => {
+    const text = escaped.length > 2 ? JSON.parse(`"${escaped}"`) : escaped;
+    return /[\p{ASCII}\p{C}\p{Z}]/u.test(text) ? escaped : text;
+  });
+
 /** @param {string} text */
 export function isJson(text) {
   try {

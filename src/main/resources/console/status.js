@@ -1,6 +1,6 @@
 // Sources, nodes and index coverage.
 import { explain } from './errors.js';
-import { ABSENT, bytes, count, duration, label, plural, sum, time } from './format.js';
+import { ABSENT, bytes, count, duration, label, plural, shortTime, sum, time } from './format.js';
 import { indexControls } from './indexing.js';
 import { html } from './lit-html/lit-html.js';
 import { link, param } from './route.js';
@@ -55,6 +55,7 @@ function overview({ sources, topics }) {
           <div>
             <h2>${source.name}</h2>
             <p>${label(source.kind)} · ${plural(own.length, 'topic')} · ${plural(partitions, 'partition')}</p>
+            <p>${source.bootstrapServers && `Brokers: ${source.bootstrapServers.replaceAll(',', ', ')} · Index start: ${source.indexStart}`}</p>
             <p>${clockName(source.eventTime)}</p><p>${downloads(source)}</p>
           </div>
           ${badge(source.ready ? 'READY' : 'NOT_READY')}
@@ -101,7 +102,13 @@ function coverageTable(topics) {
   const describe = ({ source, topic }) => liveRpc('LogService/DescribeTopic', { source, topic });
   /** @param {TopicSummary} row */
   function complete(row) {
-    const done = describe(row).value?.partitions.filter((partition) => indexState(partition) === 'COMPLETE').length;
+    const partitions = describe(row).value?.partitions;
+    const starts = (partitions ?? []).map((each) =>
+      indexState(each) === 'COMPLETE' ? 0 : Number(each.index?.completeFromMs),
+    );
+    const fromMs = starts.reduce((a, b) => Math.max(a, b), 0);
+    if (fromMs > 0) return `From ${shortTime(Math.ceil(fromMs / 1000) * 1000)}`;
+    const done = partitions?.filter((partition) => indexState(partition) === 'COMPLETE').length;
     return meter(Number(done) / row.partitionCount, `${count(done)} of ${count(row.partitionCount)}`);
   }
   /** @param {TopicSummary} row */

@@ -67,7 +67,7 @@ function lastRecordAge({ activity }) {
 function lastRecord(row) {
   const { activity } = row;
   if (activity?.maxTimestampMs === undefined) return activity?.empty ? badge('EMPTY') : ABSENT;
-  const title = shortTime(activity.maxTimestampMs);
+  const title = `${shortTime(activity.maxTimestampMs)}. In Kafka, the end of a transaction counts as a record.`;
   if (isFuture(Number(activity.maxTimestampMs), Number(activity.asOfMs))) {
     return html`<span class="badge warn" title=${title}>In the future</span>`;
   }

@@ -18,7 +18,7 @@ import { indexVersion } from './indexing.js';
 import { html } from './lit-html/lit-html.js';
 import { windowParams } from './record-filters.js';
 import { isolationLevel, navigate, param } from './route.js';
-import { hasElapsed, live, liveRpc, state } from './store.js';
+import { hasElapsed, live, liveRpc, rpc, state } from './store.js';
 import {
   extentOf,
   isRangeExplicit,
@@ -30,6 +30,7 @@ import {
 } from './time-range.js';
 import { usualRate } from './topics.js';
 import { chartLibrary, empty, loaded, message, warnings } from './widgets.js';
+import { MAX_VERIFIED_PARTITIONS } from './window-query.js';
 
 /** @import { Description, WindowResult } from 'whence' */
 /** @import { Span } from './buckets.js' */
@@ -121,7 +122,7 @@ export function trafficSection(topic, description, window) {
   return html`
     <section>
       <header>
-        <div class="title"><h2>Traffic</h2>${value && lastRecord(extent, value, topic)}<p class="period">${period}</p></div>
+        <div class="title"><h2>Traffic</h2>${value && lastRecord(withoutMarkers(extent, value, description.value), value, topic)}<p class="period">${period}</p></div>
         ${rangeButtons(value?.visible, value?.now)}
       </header>
       ${value && histogramWarnings(value.histogram, value.staleFrom)}
@@ -137,6 +138,25 @@ export function trafficSection(topic, description, window) {
 function rateBeforeSilence() {
   const listing = liveRpc('LogService/ListTopics', { source: param('source'), includeActivity: true });
   return usualRate(listing.value?.topics.find(({ topic }) => topic === param('topic')));
+}
+
+/**
+ * The brokers' largest timestamp can be that of a transaction marker, which has the time of the write. This looks up
+ * the last data record instead, at most once for each minute of new records.
+ * @param {Extent} extent @param {Traffic} traffic @param {Description | undefined} description @returns {Extent}
+ */
+function withoutMarkers(extent, { histogram, now }, description) {
+  const last = Number(description?.maxTimestampMs);
+  const isTransactional = histogram.estimate?.warnings.includes('ESTIMATE_WARNING_TRANSACTIONS');
+  if (!last || !isTransactional || isFuture(last, now) || histogram.partitionCount > MAX_VERIFIED_PARTITIONS)
+    return extent;
+  const minute = last - (last % MINUTE);
+  const queries = [{ topic: param('topic'), position: { atOrBefore: timePoint(minute + MINUTE) } }];
+  const request = { source: param('source'), queries, noIndex: true, scan: { maxBytes: '0' } };
+  const answers = rpc('ResolverService/ResolveTimestamp', request).value?.results[0].answers ?? [];
+  const found = Math.max(0, ...answers.map(({ record }) => Number(record?.timestampMs ?? 0)));
+  if (!found || answers.some((row) => row.error)) return { ...extent, hasLast: false };
+  return found < minute - MINUTE ? { ...extent, last: found } : extent;
 }
 
 /** @param {Extent} extent @param {Traffic} traffic @param {Topic} topic */

@@ -8,13 +8,18 @@ import { selectedWindow } from './time-range.js';
 
 /** @import { Description, Histogram, WindowAnswer, WindowResult } from 'whence' */
 /** @import { Span } from './buckets.js' */
-/** @typedef {WindowResult & {warnings?: string[]}} Window `warnings` is set if its offsets are estimated. */
+/**
+ * @typedef {WindowResult & {warnings?: string[], mayLackPartitions?: boolean}} Window
+ * `warnings` is set if its offsets are estimated.
+ */
 
 /** What a window may download before its result is marked as bounded instead. */
 const CHEAP_SCAN_BYTES = 8 << 20;
 const EXACT_STEP_BYTES = String(64 << 20);
 /** Verifying an offset takes a few fetches per partition. With more unindexed partitions, the offsets are estimated. */
-const MAX_VERIFIED_PARTITIONS = 100;
+export const MAX_VERIFIED_PARTITIONS = 100;
+/** The server refreshes an older partition list, unless Kafka does not respond. */
+const MAX_PARTITION_LIST_AGE_MS = 3000;
 
 /**
  * @param {Span} span
@@ -26,7 +31,11 @@ async function resolve({ from, to }, scan, signal, partitions) {
   const queries = [{ topic: param('topic'), partitions, from: timePoint(from), to: timePoint(to) }];
   const request = { source: param('source'), isolationLevel: isolationLevel(), queries, noIndex: true };
   const bounded = { ...request, scan: { ...scan, allowBounded: true } };
-  return (await call('ResolverService/ResolveWindow', bounded, signal)).results[0];
+  const startMs = performance.now();
+  const [result] = (await call('ResolverService/ResolveWindow', bounded, signal)).results;
+  // The age includes the duration of the scan.
+  const ageMs = Number(result.partitionListAgeMs) - (performance.now() - startMs);
+  return { ...result, mayLackPartitions: ageMs > MAX_PARTITION_LIST_AGE_MS };
 }
 
 /** @param {Histogram['partitions'][0]} row @returns {WindowAnswer} */
@@ -45,7 +54,8 @@ function estimatedAnswer({ partition, estimate, error, bounds, origin }) {
       recordCount: '0',
       outsideCount: '0',
       untimedCount: '0',
-      startCut: false,
+      startCut: Boolean(estimate?.startCut),
+      openTransaction: false,
     },
     outcome: error ? 'OUTCOME_FAILED' : range ? 'OUTCOME_FOUND' : 'OUTCOME_NONE_IN_WINDOW',
     firstRecord: range && { offset: range.startOffset, timestampMs, timestampType: 'TIMESTAMP_TYPE_UNSPECIFIED' },
@@ -84,35 +94,6 @@ async function estimate({ from, to }, signal) {
 }
 
 /**
- * Returns the size of a window's unindexed records, or 0 if it is unknown.
- * @param {Span} span @param {AbortSignal} signal
- */
-async function unindexedBytes({ from, to }, signal) {
-  const request = { source: param('source'), topic: param('topic'), includeIndexEstimate: true };
-  /** @param {number} ms */
-  const bytesFrom = (ms) =>
-    call('LogService/DescribeTopic', { ...request, estimateFromMs: String(ms) }, signal).then(
-      ({ index }) => Number(index?.estimate?.sizeBytes),
-      () => Number.NaN,
-    );
-  const [withWindow, after] = await Promise.all([from, to].map(bytesFrom));
-  return withWindow - after || 0;
-}
-
-/**
- * Starts no scan that could not finish, because even its first fetches can be large.
- * @param {Span} span @param {AbortSignal} signal
- */
-async function resolveUnindexed(span, signal) {
-  if ((await unindexedBytes(span, signal)) > 2 * CHEAP_SCAN_BYTES) {
-    const result = await resolve(span, { maxBytes: '0' }, signal);
-    // Finding an offset behind aborted records needs a budget.
-    if (!result.answers.some((row) => row.error?.reason === 'ERROR_REASON_NOT_FOLLOWED')) return result;
-  }
-  return resolve(span, { maxBytes: String(CHEAP_SCAN_BYTES) }, signal);
-}
-
-/**
  * The number of records in the window. If it is unknown, the number of offsets estimates it.
  * @param {WindowAnswer} row
  */
@@ -147,7 +128,6 @@ export function windowQuery(description) {
   return query(key, async (signal) => {
     const estimated = unindexed > MAX_VERIFIED_PARTITIONS ? await estimate(span, signal) : undefined;
     if (estimated) return estimated;
-    if (unindexed && description.index) return resolveUnindexed(span, signal);
     return resolve(span, { maxBytes: String(CHEAP_SCAN_BYTES) }, signal);
   });
 }

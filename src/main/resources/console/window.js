@@ -76,8 +76,9 @@ function totals({ answers, fromMs, toMs }) {
   });
 }
 
-/** @param {WindowAnswer[]} answers */
-function notes(answers) {
+/** @param {import('./window-query.js').Window} result */
+function notes({ answers, warnings: estimated, mayLackPartitions }) {
+  const heldBack = answers.filter((row) => row.openTransaction).length;
   const failed = answers.filter((row) => row.error).length;
   const untimed = sum(answers, (row) => row.untimedCount);
   return [
@@ -85,7 +86,9 @@ function notes(answers) {
       failed > 0 && `${plural(failed, 'partition')} failed, so these results are incomplete.`,
       answers.some((row) => row.startCut) && 'Retention may have deleted records of this window.',
       untimed > 0 && `These results omit ${plural(untimed, 'record')} without a time.`,
-      param('committed') && 'Read committed results stop at the first open transaction of each partition.',
+      heldBack > 0 && `An open transaction may hold back records in ${plural(heldBack, 'partition')}.`,
+      mayLackPartitions && 'Recently added partitions may be missing, because Kafka did not list them in time.',
+      estimated && param('committed') && 'Read committed results stop at the first open transaction of each partition.',
     ),
     compactionWarning(answers),
   ];
@@ -120,7 +123,7 @@ export function windowResult(result, topicId) {
       </button>
       ${reasonText(denied)}
     </header>
-    ${notes(answers)}${errorNotice(saving.error)}
+    ${notes(result)}${errorNotice(saving.error)}
     ${showsRecords ? records() : [totals(result), offsetTable(result), first()]}`;
 }
 
