@@ -356,24 +356,25 @@ func (GroupState) EnumDescriptor() ([]byte, []int) {
 	return file_whence_v1_group_offsets_service_proto_rawDescGZIP(), []int{4}
 }
 
-// Whether a group gains or loses ground. The server finds the group's commits in its lag polls and
-// GetGroupLag calls, and compares the lag at commits that are up to about 30 minutes apart.
+// Whether a group gains or loses ground. The server compares the lag at commits that are up to about
+// 30 minutes apart. It finds them in its lag polls or, failing that, in successive GetGroupLag calls.
+// A record's wait is the time since the server first saw it; for older records, the time lag is used.
 type LagTrend int32
 
 const (
 	// Unknown: the samples since the server started, or since a rewind or pause, span too few commits
 	// or show no clear change.
 	LagTrend_LAG_TREND_UNSPECIFIED LagTrend = 0
-	// The offset lag is shrinking, and the time lag is not constant.
+	// The offset lag is shrinking, and the wait is not constant.
 	LagTrend_LAG_TREND_CATCHING_UP LagTrend = 1
-	// The group keeps up: its last commit passed the end offset of 30 seconds earlier, or was less
-	// than two minutes behind. Or it holds its distance, moving through time within 5% of the clock.
+	// The group keeps up: its last commit passed the end offset of 30 seconds earlier, or its wait
+	// was below a fifth of the allowed delay. Or it holds its distance, with a nearly constant wait.
 	LagTrend_LAG_TREND_STEADY LagTrend = 2
-	// The group is committing, but its time lag has passed two minutes and both lags have grown.
+	// The group is committing, but the wait exceeds that fifth, and it and the offset lag have grown.
 	LagTrend_LAG_TREND_FALLING_BEHIND LagTrend = 3
-	// Records are unread, and the committed offset has not moved for a minute and for two commit
-	// intervals, or for 18 minutes while the interval is unknown. Time without a consumer counts only
-	// after 90 minutes, because batch jobs pause.
+	// Records have waited for the allowed delay with no commit, whether or not there is a consumer.
+	// Unless a longer, finite delay is set, a minute and two commit intervals suffice, counted from
+	// the group's last commit in a backlog of the topic.
 	LagTrend_LAG_TREND_STALLED LagTrend = 4
 )
 
@@ -436,9 +437,10 @@ const (
 	LagHealth_LAG_HEALTH_MEASURING LagHealth = 2
 	// The lag is shrinking.
 	LagHealth_LAG_HEALTH_CATCHING_UP LagHealth = 3
-	// The group stays more than two minutes behind.
+	// The group stays behind by more than a fifth of the allowed delay.
 	LagHealth_LAG_HEALTH_BEHIND LagHealth = 4
-	// A partition with records is assigned to a member that has never committed it.
+	// A partition with records is assigned to a member that has never committed it. If the group has
+	// commits in the topic, a partition that has had no new record for the allowed delay keeps up instead.
 	LagHealth_LAG_HEALTH_NO_COMMIT LagHealth = 5
 	// An offset is beyond the end offset.
 	LagHealth_LAG_HEALTH_AHEAD_OF_END LagHealth = 6
@@ -2612,9 +2614,12 @@ type GroupLag struct {
 	// Set if the state and members could not be read. The lag is not affected.
 	MembersError *PartitionError `protobuf:"bytes,9,opt,name=members_error,json=membersError,proto3" json:"members_error,omitempty"`
 	// The recent lag of each reported topic, sorted by topic. Set only with include_history.
-	History       []*TopicLagHistory `protobuf:"bytes,10,rep,name=history,proto3" json:"history,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	History []*TopicLagHistory `protobuf:"bytes,10,rep,name=history,proto3" json:"history,omitempty"`
+	// How long the group's records may wait before an alert, in milliseconds. Unset for the default of
+	// ten minutes. The largest int64 means that there is no limit.
+	AllowedDelayMs *int64 `protobuf:"varint,11,opt,name=allowed_delay_ms,json=allowedDelayMs,proto3,oneof" json:"allowed_delay_ms,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *GroupLag) Reset() {
@@ -2715,6 +2720,13 @@ func (x *GroupLag) GetHistory() []*TopicLagHistory {
 		return x.History
 	}
 	return nil
+}
+
+func (x *GroupLag) GetAllowedDelayMs() int64 {
+	if x != nil && x.AllowedDelayMs != nil {
+		return *x.AllowedDelayMs
+	}
+	return 0
 }
 
 // The recent lag of a group in one topic. The server records it in memory at each lag poll and at
@@ -2877,9 +2889,10 @@ type LagSum struct {
 	Trend LagTrend `protobuf:"varint,14,opt,name=trend,proto3,enum=whence.v1.LagTrend" json:"trend,omitempty"`
 	// The estimated time until the slowest topic has caught up, or a partition that is clearly slower.
 	// Unset unless every topic has one. Also unset if uncommitted_backlog_offsets is positive, which
-	// counts as an unknown trend.
+	// counts as an unknown trend unless those partitions are idle (see LAG_HEALTH_NO_COMMIT).
 	CatchUpMs *int64 `protobuf:"varint,15,opt,name=catch_up_ms,json=catchUpMs,proto3,oneof" json:"catch_up_ms,omitempty"`
-	// The smallest retention_margin_ms. Unset if no partition has one.
+	// The smallest retention_margin_ms. Unset if no partition has one, or if it exceeds six hours and
+	// the size limit of another partition cannot be evaluated.
 	RetentionMarginMs *int64 `protobuf:"varint,16,opt,name=retention_margin_ms,json=retentionMarginMs,proto3,oneof" json:"retention_margin_ms,omitempty"`
 	// The number of partitions with a records_error. They count in offset_lag and in
 	// partitions_uncounted.
@@ -3055,7 +3068,8 @@ type PartitionLag struct {
 	Partition int32 `protobuf:"varint,2,opt,name=partition,proto3" json:"partition,omitempty"`
 	// The lag status.
 	Status LagStatus `protobuf:"varint,3,opt,name=status,proto3,enum=whence.v1.LagStatus" json:"status,omitempty"`
-	// The offset of the next record to consume. Unset if no offset is committed.
+	// The offset of the next record to consume. Unset if no offset is committed. If the group commits
+	// during the call and the records before its commit are deleted, this is the log start offset.
 	CommittedOffset *int64 `protobuf:"varint,4,opt,name=committed_offset,json=committedOffset,proto3,oneof" json:"committed_offset,omitempty"`
 	// The log bounds used to compute the lag.
 	Bounds *LogBounds `protobuf:"bytes,5,opt,name=bounds,proto3" json:"bounds,omitempty"`
@@ -3104,9 +3118,10 @@ type PartitionLag struct {
 	CatchUpMs *int64 `protobuf:"varint,22,opt,name=catch_up_ms,json=catchUpMs,proto3,oneof" json:"catch_up_ms,omitempty"`
 	// The least time until retention can delete the next unread record if the group does not advance,
 	// in milliseconds. 0 if it may already. The record can last longer, because Kafka deletes whole
-	// segments. A late record counts with the timestamps of its neighbors. retention.bytes counts once
-	// the log is known to have half that size. Unset if there is no unread record, retention is
-	// unlimited, or the topic's configuration or the record's timestamp is unknown.
+	// segments. A late record counts with the timestamps of its neighbors. Unset if there is no
+	// unread record, retention is unlimited, or a limit cannot be evaluated. retention.bytes needs a
+	// minute of unread records and a log that is known to be half full and is not tiered. Otherwise, the
+	// margin is 0 once retention.ms alone puts the record at risk.
 	RetentionMarginMs *int64 `protobuf:"varint,23,opt,name=retention_margin_ms,json=retentionMarginMs,proto3,oneof" json:"retention_margin_ms,omitempty"`
 	// Set if the records could not be read because Whence lacks the Read ACL on the topic. The bounds
 	// and offset_lag are valid, while record_lag, staleness_ms and span_ms are unset.
@@ -3116,8 +3131,11 @@ type PartitionLag struct {
 	// The milliseconds since the replica was last in sync with its leader. Records appended since then
 	// may be missing from the lag. Set only with accept_staleness_ms.
 	ReplicaStalenessMs *int64 `protobuf:"varint,26,opt,name=replica_staleness_ms,json=replicaStalenessMs,proto3,oneof" json:"replica_staleness_ms,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// Whether the group has left the topic: when it was last seen stable, it held only partitions of
+	// other topics. The lag counts in the sums, but has no trend, retention margin or health.
+	Unsubscribed  bool `protobuf:"varint,27,opt,name=unsubscribed,proto3" json:"unsubscribed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PartitionLag) Reset() {
@@ -3330,6 +3348,13 @@ func (x *PartitionLag) GetReplicaStalenessMs() int64 {
 		return *x.ReplicaStalenessMs
 	}
 	return 0
+}
+
+func (x *PartitionLag) GetUnsubscribed() bool {
+	if x != nil {
+		return x.Unsubscribed
+	}
+	return false
 }
 
 // The target of an offset reset.
@@ -4722,7 +4747,7 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"eventTimes\x1a=\n" +
 	"\x0fEventTimesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xcd\x03\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x91\x04\n" +
 	"\bGroupLag\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x16\n" +
 	"\x06exists\x18\x02 \x01(\bR\x06exists\x12#\n" +
@@ -4736,8 +4761,10 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\fmember_count\x18\b \x01(\x05H\x00R\vmemberCount\x88\x01\x01\x12>\n" +
 	"\rmembers_error\x18\t \x01(\v2\x19.whence.v1.PartitionErrorR\fmembersError\x124\n" +
 	"\ahistory\x18\n" +
-	" \x03(\v2\x1a.whence.v1.TopicLagHistoryR\ahistoryB\x0f\n" +
-	"\r_member_count\"W\n" +
+	" \x03(\v2\x1a.whence.v1.TopicLagHistoryR\ahistory\x12-\n" +
+	"\x10allowed_delay_ms\x18\v \x01(\x03H\x01R\x0eallowedDelayMs\x88\x01\x01B\x0f\n" +
+	"\r_member_countB\x13\n" +
+	"\x11_allowed_delay_ms\"W\n" +
 	"\x0fTopicLagHistory\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12.\n" +
 	"\asamples\x18\x02 \x03(\v2\x14.whence.v1.LagSampleR\asamples\"\x87\x01\n" +
@@ -4772,7 +4799,7 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\x11_max_staleness_msB\x0e\n" +
 	"\f_max_span_msB\x0e\n" +
 	"\f_catch_up_msB\x16\n" +
-	"\x14_retention_margin_ms\"\xba\n" +
+	"\x14_retention_margin_ms\"\xde\n" +
 	"\n" +
 	"\fPartitionLag\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1c\n" +
@@ -4805,7 +4832,8 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\x13retention_margin_ms\x18\x17 \x01(\x03H\vR\x11retentionMarginMs\x88\x01\x01\x12>\n" +
 	"\rrecords_error\x18\x18 \x01(\v2\x19.whence.v1.PartitionErrorR\frecordsError\x12,\n" +
 	"\x06health\x18\x19 \x01(\x0e2\x14.whence.v1.LagHealthR\x06health\x125\n" +
-	"\x14replica_staleness_ms\x18\x1a \x01(\x03H\fR\x12replicaStalenessMs\x88\x01\x01B\x13\n" +
+	"\x14replica_staleness_ms\x18\x1a \x01(\x03H\fR\x12replicaStalenessMs\x88\x01\x01\x12\"\n" +
+	"\funsubscribed\x18\x1b \x01(\bR\funsubscribedB\x13\n" +
 	"\x11_committed_offsetB\r\n" +
 	"\v_offset_lagB\r\n" +
 	"\v_record_lagB\x0f\n" +

@@ -493,7 +493,7 @@ class GetGroupLagResponse(_message.Message):
     def __init__(self, source: _Optional[str] = ..., results: _Optional[_Iterable[_Union[GroupLag, _Mapping]]] = ..., server_time_ms: _Optional[int] = ..., event_times: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class GroupLag(_message.Message):
-    __slots__ = ("group", "exists", "sum", "partitions", "error", "kind", "state", "member_count", "members_error", "history")
+    __slots__ = ("group", "exists", "sum", "partitions", "error", "kind", "state", "member_count", "members_error", "history", "allowed_delay_ms")
     GROUP_FIELD_NUMBER: _ClassVar[int]
     EXISTS_FIELD_NUMBER: _ClassVar[int]
     SUM_FIELD_NUMBER: _ClassVar[int]
@@ -504,6 +504,7 @@ class GroupLag(_message.Message):
     MEMBER_COUNT_FIELD_NUMBER: _ClassVar[int]
     MEMBERS_ERROR_FIELD_NUMBER: _ClassVar[int]
     HISTORY_FIELD_NUMBER: _ClassVar[int]
+    ALLOWED_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     group: str
     exists: bool
     sum: LagSum
@@ -514,7 +515,8 @@ class GroupLag(_message.Message):
     member_count: int
     members_error: _common_pb2.PartitionError
     history: _containers.RepeatedCompositeFieldContainer[TopicLagHistory]
-    def __init__(self, group: _Optional[str] = ..., exists: bool = ..., sum: _Optional[_Union[LagSum, _Mapping]] = ..., partitions: _Optional[_Iterable[_Union[PartitionLag, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., kind: _Optional[_Union[GroupKind, str]] = ..., state: _Optional[_Union[GroupState, str]] = ..., member_count: _Optional[int] = ..., members_error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., history: _Optional[_Iterable[_Union[TopicLagHistory, _Mapping]]] = ...) -> None: ...
+    allowed_delay_ms: int
+    def __init__(self, group: _Optional[str] = ..., exists: bool = ..., sum: _Optional[_Union[LagSum, _Mapping]] = ..., partitions: _Optional[_Iterable[_Union[PartitionLag, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., kind: _Optional[_Union[GroupKind, str]] = ..., state: _Optional[_Union[GroupState, str]] = ..., member_count: _Optional[int] = ..., members_error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., history: _Optional[_Iterable[_Union[TopicLagHistory, _Mapping]]] = ..., allowed_delay_ms: _Optional[int] = ...) -> None: ...
 
 class TopicLagHistory(_message.Message):
     __slots__ = ("topic", "samples")
@@ -575,7 +577,7 @@ class LagSum(_message.Message):
     def __init__(self, partition_count: _Optional[int] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ..., max_span_ms: _Optional[int] = ..., partitions_without_offset: _Optional[int] = ..., partitions_stale: _Optional[int] = ..., partitions_below_start: _Optional[int] = ..., partitions_ahead_of_end: _Optional[int] = ..., partitions_failed: _Optional[int] = ..., partitions_uncounted: _Optional[int] = ..., partitions_uncommitted: _Optional[int] = ..., uncommitted_backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., partitions_unreadable: _Optional[int] = ..., health: _Optional[_Union[LagHealth, str]] = ...) -> None: ...
 
 class PartitionLag(_message.Message):
-    __slots__ = ("topic", "partition", "status", "committed_offset", "bounds", "offset_lag", "record_lag", "next_unread", "staleness_ms", "span_ms", "future_timestamp", "lost_offsets", "ahead_by", "error", "compaction_check_age_ms", "member_id", "client_id", "host", "backlog_offsets", "trend", "trend_window_ms", "catch_up_ms", "retention_margin_ms", "records_error", "health", "replica_staleness_ms")
+    __slots__ = ("topic", "partition", "status", "committed_offset", "bounds", "offset_lag", "record_lag", "next_unread", "staleness_ms", "span_ms", "future_timestamp", "lost_offsets", "ahead_by", "error", "compaction_check_age_ms", "member_id", "client_id", "host", "backlog_offsets", "trend", "trend_window_ms", "catch_up_ms", "retention_margin_ms", "records_error", "health", "replica_staleness_ms", "unsubscribed")
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
@@ -602,6 +604,7 @@ class PartitionLag(_message.Message):
     RECORDS_ERROR_FIELD_NUMBER: _ClassVar[int]
     HEALTH_FIELD_NUMBER: _ClassVar[int]
     REPLICA_STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
+    UNSUBSCRIBED_FIELD_NUMBER: _ClassVar[int]
     topic: str
     partition: int
     status: LagStatus
@@ -628,7 +631,8 @@ class PartitionLag(_message.Message):
     records_error: _common_pb2.PartitionError
     health: LagHealth
     replica_staleness_ms: int
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., status: _Optional[_Union[LagStatus, str]] = ..., committed_offset: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., next_unread: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., staleness_ms: _Optional[int] = ..., span_ms: _Optional[int] = ..., future_timestamp: bool = ..., lost_offsets: _Optional[int] = ..., ahead_by: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., member_id: _Optional[str] = ..., client_id: _Optional[str] = ..., host: _Optional[str] = ..., backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., trend_window_ms: _Optional[int] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., records_error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., health: _Optional[_Union[LagHealth, str]] = ..., replica_staleness_ms: _Optional[int] = ...) -> None: ...
+    unsubscribed: bool
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., status: _Optional[_Union[LagStatus, str]] = ..., committed_offset: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., next_unread: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., staleness_ms: _Optional[int] = ..., span_ms: _Optional[int] = ..., future_timestamp: bool = ..., lost_offsets: _Optional[int] = ..., ahead_by: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ..., member_id: _Optional[str] = ..., client_id: _Optional[str] = ..., host: _Optional[str] = ..., backlog_offsets: _Optional[int] = ..., trend: _Optional[_Union[LagTrend, str]] = ..., trend_window_ms: _Optional[int] = ..., catch_up_ms: _Optional[int] = ..., retention_margin_ms: _Optional[int] = ..., records_error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., health: _Optional[_Union[LagHealth, str]] = ..., replica_staleness_ms: _Optional[int] = ..., unsubscribed: bool = ...) -> None: ...
 
 class ResetTarget(_message.Message):
     __slots__ = ("at_or_after", "earliest", "latest", "max_timestamp", "offset", "shift_by", "current", "group", "offsets", "source_group")

@@ -22,6 +22,7 @@ import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.RecordHeader;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -175,14 +176,15 @@ final class ExportFilter {
       countIfFramed(record, false);
       return false;
     }
-    return fields.isEmpty() || (text != null && hasFields(text, decoded.isPresent()));
+    return fields.isEmpty() || (text != null && hasFields(text, decoded));
   }
 
-  private boolean hasFields(byte[] value, boolean hasSchema) {
-    Optional<List<FieldMatcher.Result>> results = FieldMatcher.testAll(fields, value);
+  private boolean hasFields(byte[] value, Optional<Decoded> decoded) {
+    BitSet typed = decoded.map(Decoded::typedStrings).orElseGet(BitSet::new);
+    Optional<List<FieldMatcher.Result>> results = FieldMatcher.testAll(fields, value, typed);
     if (results.isEmpty()) {
       // A value that has a schema is counted as undecodable instead.
-      counts.setNotJson(counts.getNotJson() + (hasSchema ? 0 : 1));
+      counts.setNotJson(counts.getNotJson() + (decoded.isPresent() ? 0 : 1));
       return false;
     }
     counts.setJson(counts.getJson() + 1);

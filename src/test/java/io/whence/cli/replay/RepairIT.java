@@ -138,6 +138,12 @@ class RepairIT {
   }
 
   @Test
+  void whereOnADecodedDecimal_comparesByValue() {
+    String export = "export dead --decode --where /amount=19.990";
+    assertThat(CliRun.of(export + served()).lines()).hasSize(1);
+  }
+
+  @Test
   void recordsRepairedThroughTheLauncherAndAServer_areReadByConfluentsDeserializers()
       throws IOException {
     String topic = newTopic();
