@@ -23,10 +23,12 @@ final class CommitSeries {
    *
    * @param backlog the offset lag; 0 if the commit passed a recent log end
    * @param waitMs the wait of the last committed record, or {@link LogEnds#UNKNOWN}
+   * @param nextWaitMs that of the next record, which does not include time spent awaiting a commit
    * @param timeLagMs negative if unknown
    * @param gapMs the time since the previous sample, within which the commit happened
    */
-  record Commit(long timeMs, long backlog, long waitMs, long timeLagMs, long gapMs) {
+  record Commit(
+      long timeMs, long backlog, long waitMs, long nextWaitMs, long timeLagMs, long gapMs) {
     /** Sums the last commits of partitions. */
     static Commit sum(List<Commit> commits, long nowMs) {
       long backlog = commits.stream().mapToLong(Commit::backlog).sum();
@@ -34,6 +36,7 @@ final class CommitSeries {
           (long) commits.stream().mapToLong(Commit::timeMs).average().orElse((double) nowMs),
           backlog,
           covering(commits, backlog, Commit::waitMs),
+          covering(commits, backlog, Commit::nextWaitMs),
           covering(commits, backlog, Commit::timeLagMs),
           commits.stream().mapToLong(Commit::gapMs).max().orElse(0));
     }
@@ -113,8 +116,8 @@ final class CommitSeries {
     long gapMs = Math.max(from.gapMs, to.gapMs);
     boolean hasWaits = Math.max(from.waitMs, to.waitMs) != LogEnds.UNKNOWN;
     // Each wait can be off by a sample, and a group with a longer allowed delay may vary more.
-    long slackMs = Math.max(LogEnds.SPACING_MS, Math.min(toleratedMs / 2, PERIOD_MS / 4));
-    long errorMs = hasWaits ? Math.max(2 * gapMs, slackMs) : gapMs;
+    long slackMs = Math.min((toleratedMs - LagForecast.TOLERATED_LAG_MS) / 2, PERIOD_MS / 4);
+    long errorMs = Math.max(slackMs, hasWaits ? 2 * Math.max(gapMs, LogEnds.SPACING_MS) : gapMs);
     long toleranceMs = Math.max(errorMs, windowMs / SPEED_TOLERANCE);
     long driftMs = hasWaits ? to.waitMs - from.waitMs : to.timeLagMs - from.timeLagMs;
     boolean hasTimes = hasWaits || (from.timeLagMs >= 0 && to.timeLagMs >= 0);
@@ -137,7 +140,7 @@ final class CommitSeries {
   }
 
   private boolean isTolerated() {
-    long delayMs = latest.waitMs == LogEnds.UNKNOWN ? latest.timeLagMs : latest.waitMs;
+    long delayMs = latest.nextWaitMs == LogEnds.UNKNOWN ? latest.timeLagMs : latest.nextWaitMs;
     return delayMs >= 0 && delayMs < toleratedMs;
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LagRules {
   private static final long BEHIND_MS = 3_600_000;
-  private static final long GROWTH_MS = 240_000;
+  private static final long GROWTH_MS = 300_000;
 
   /** A better trend or a change of membership must last this long to end an alert. */
   private static final long HOLD_MS = 600_000;

@@ -87,11 +87,17 @@ final class PartitionProgress {
 
   private void addCommit(Sample sample, long gapMs, boolean moved) {
     long nowMs = sample.timeMs;
-    boolean keptUp = !sample.behind || ends.waitMs(sample.next, nowMs) < LogEnds.SPACING_MS;
+    long nextWaitMs = ends.waitMs(sample.next, nowMs);
+    boolean keptUp = !sample.behind || nextWaitMs < LogEnds.SPACING_MS;
     long backlog = keptUp ? 0 : sample.end - sample.committed;
     var commit =
         new Commit(
-            nowMs, backlog, ends.waitMs(sample.committed - 1, nowMs), sample.timeLagMs, gapMs);
+            nowMs,
+            backlog,
+            ends.waitMs(sample.committed - 1, nowMs),
+            nextWaitMs,
+            sample.timeLagMs,
+            gapMs);
     if (commits == null || isPaused() || latest.belowStart || sample.committed < latest.committed) {
       commits = new CommitSeries(commit, topic.toleratedMs());
     } else {
