@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *       first step always qualifies.
  * </ul>
  *
- * <p>A nightly job also causes a jump. A jump of an hour or more is therefore a <i>pause</i>, and
- * no sign of late records, if the records are otherwise in order and the log soon pauses again.
+ * <p>A nightly job also causes a jump. The longest jump is therefore a <i>pause</i>, and no sign of
+ * late records, if it lasts an hour or more and recurs at the same time of day within a week.
  *
  * <p>Not thread-safe.
  */
@@ -35,11 +35,11 @@ public final class LogStartSample {
   private static final int MIN_RECORDS = 3;
 
   private static final long MIN_PAUSE_MS = 3_600_000;
+  private static final long DAY_MS = 86_400_000;
+  private static final int CHECKED_DAYS = 7;
 
-  /** Eight steps of four hours reach into the next night. */
-  private static final long MAX_PAUSE_STEP_MS = 4 * MIN_PAUSE_MS;
-
-  private static final int PAUSE_STEPS = 8;
+  /** How much the start and end of a pause may vary between days. */
+  private static final long JITTER_MS = 15 * 60_000;
 
   private long count;
   private long firstMs;
@@ -49,16 +49,11 @@ public final class LogStartSample {
   private long afterJumpMs = -1;
   private boolean isPartial;
   private @Nullable LongJump longJump;
-  private int checkedSteps;
+  private int checkedDays;
   private boolean pausesAgain;
 
-  /**
-   * The first jump that could be a pause.
-   *
-   * @param stepMs the length of a later gap that confirms the pause
-   * @param earlierJumpMs the timestamp after the previous jump
-   */
-  private record LongJump(long endMs, long stepMs, long earlierJumpMs) {}
+  /** A jump that could be a pause, and the timestamp after the previous jump. */
+  private record LongJump(long endMs, long lengthMs, long earlierJumpMs) {}
 
   /** Adds the next record in offset order. A negative timestamp is ignored. */
   public void add(long timestampMs) {
@@ -68,9 +63,11 @@ public final class LogStartSample {
     if (count++ == 0) {
       firstMs = timestampMs;
     } else if (timestampMs - maxMs > maxMs - firstMs) {
-      if (longJump == null && count > MIN_RECORDS && timestampMs - maxMs >= MIN_PAUSE_MS) {
-        long stepMs = Math.min((timestampMs - maxMs) / 4, MAX_PAUSE_STEP_MS);
-        longJump = new LongJump(timestampMs, stepMs, afterJumpMs);
+      long minLengthMs = longJump == null ? MIN_PAUSE_MS : longJump.lengthMs + JITTER_MS;
+      if (count > MIN_RECORDS && timestampMs - maxMs >= minLengthMs) {
+        longJump = new LongJump(timestampMs, timestampMs - maxMs, afterJumpMs);
+        checkedDays = 0;
+        pausesAgain = false;
       }
       afterJumpMs = timestampMs;
     }
@@ -100,14 +97,14 @@ public final class LogStartSample {
    */
   public void checkForPause(LongUnaryOperator firstAtOrAfter) {
     LongJump jump = longJump;
-    while (jump != null && disorderMs < jump.stepMs && !pausesAgain && checkedSteps < PAUSE_STEPS) {
-      long timeMs = jump.endMs + (checkedSteps + 1) * jump.stepMs;
-      long nextMs = timeMs < 0 ? -1 : firstAtOrAfter.applyAsLong(timeMs);
+    while (jump != null && disorderMs < JITTER_MS && !pausesAgain && checkedDays < CHECKED_DAYS) {
+      long endMs = jump.endMs + (checkedDays + 1) * DAY_MS;
+      long nextMs = endMs < 0 ? -1 : firstAtOrAfter.applyAsLong(endMs - jump.lengthMs + JITTER_MS);
       if (nextMs < 0) {
         return;
       }
-      pausesAgain = nextMs - timeMs >= jump.stepMs;
-      checkedSteps++;
+      pausesAgain = Math.abs(nextMs - endMs) <= JITTER_MS;
+      checkedDays++;
     }
   }
 
@@ -142,7 +139,7 @@ public final class LogStartSample {
     long disorderBoundMs =
         disorderMs > (Long.MAX_VALUE - minMs) / 2 ? UNBOUNDED : minMs + 2 * disorderMs;
     long jumpMs =
-        longJump != null && pausesAgain && disorderMs < longJump.stepMs
+        longJump != null && pausesAgain && disorderMs < JITTER_MS
             ? longJump.earlierJumpMs
             : afterJumpMs;
     long estimateMs = Math.max(jumpMs, disorderBoundMs);

@@ -127,6 +127,27 @@ class DeletionWarningsTest {
         log, (name, source) -> assertThat(isFlagged(source, window(90, 95))).as(name).isTrue());
   }
 
+  /** Each day has 200 records. The log starts with a replay, just after a deleted match. */
+  @ParameterizedTest
+  @CsvSource({
+    "480, 2100, 1900, 50", // Yesterday's records, replayed at noon.
+    "480, 2150, 2000, 20", // This morning's records.
+    "30, 2200, 1800, 200", // The previous night's job, replayed between two jobs.
+    "30, 2200, 0, 600" // Three nights, so that the replay has pauses of its own.
+  })
+  void replayAtTheStartOfALogThatPauses_isNotTakenForAPause(
+      int activeMinutes, int replayedAt, int replayedFrom, int count) throws IOException {
+    TrimmedLog log = new TrimmedLog(Shape.LATE, new long[3_000], 1);
+    Arrays.setAll(
+        log.timestampsMs(),
+        i -> {
+          int n = (i > count ? replayedAt - count : i > 0 ? replayedFrom : replayedAt) + i - 1;
+          return BASE_MS + (n / 200) * 1440 * MINUTE + (n % 200) * MINUTE * activeMinutes / 200;
+        });
+    TimeWindow window = new TimeWindow(log.timestampsMs()[0], log.timestampsMs()[0] + 1);
+    forEachSource(log, (name, source) -> assertThat(isFlagged(source, window)).as(name).isTrue());
+  }
+
   @Test
   void serverSawEveryDeletedRecord_boundIsExactAlsoAfterRestart() throws IOException {
     try (Follower follower = Follower.open(temp, 0)) {
