@@ -14,9 +14,10 @@ import java.util.Map;
 /** Adds the download that a failed scan has started to the scan's error. Not thread-safe. */
 final class IndexingNotices {
   private final Map<String, TopicPartition> failedByTopic = new HashMap<>();
+  private final Map<String, Download> downloads = new HashMap<>();
 
-  /** The size of each started download, or 0 if it is unknown. */
-  private final Map<String, Long> bytesByTopic = new HashMap<>();
+  /** A started download. Its size is 0 if it is unknown. */
+  private record Download(long bytes, boolean exceedsLimit) {}
 
   void onFailure(TopicPartition partition, WhenceException failure) {
     if (RemoteSearch.isIncomplete(failure)) {
@@ -35,10 +36,10 @@ final class IndexingNotices {
           && indexing.indexesOnDemand(fromMs)
           && !indexing.isBackfillBlocked(partition)) {
         OnDemandIndex index = indexing.onDemandIndex().orElseThrow();
-        bytesByTopic.put(topic, 0L);
         done =
             done.chain(() -> index.estimate(topic, Math.max(0, fromMs), Map.of(), wait))
-                .invoke(size -> size.ifPresent(known -> bytesByTopic.put(topic, known.bytes())))
+                .map(size -> size.map(known -> known.bytes()).orElse(0L))
+                .invoke(bytes -> add(topic, bytes, index.state(topic)))
                 .onFailure(WhenceException.class)
                 .recoverWithNull();
       }
@@ -46,21 +47,30 @@ final class IndexingNotices {
     return done;
   }
 
+  private void add(String topic, long bytes, OnDemandIndex.State index) {
+    downloads.put(topic, new Download(bytes, !index.pinned() && bytes > index.maxBackfillBytes()));
+  }
+
   WhenceException addTo(WhenceException failure) {
-    Long bytes = bytesByTopic.get(failure.metadata().getOrDefault("topic", ""));
-    if (bytes == null || !RemoteSearch.isIncomplete(failure)) {
+    Download download = downloads.get(failure.metadata().getOrDefault("topic", ""));
+    if (download == null || !RemoteSearch.isIncomplete(failure)) {
       return failure;
     }
     Map<String, String> metadata = new HashMap<>(failure.metadata());
     metadata.put("indexing", "true");
-    if (bytes > 0) {
-      metadata.put("index_bytes", bytes.toString());
+    if (download.bytes > 0) {
+      metadata.put("index_bytes", Long.toString(download.bytes));
     }
     String message =
-        "%s, so indexing has started (%s to download). Retry when it has finished, raise the scan budget, or allow a bounded result"
+        "%s, so indexing has started (%s to download)%s. Retry when it has finished, raise the scan budget, or allow a bounded result"
             .formatted(
                 failure.getMessage().split("[;.] ", 2)[0],
-                bytes > 0 ? "about " + ByteSizes.format(bytes) : "an unknown amount");
+                download.bytes > 0
+                    ? "about " + ByteSizes.format(download.bytes)
+                    : "an unknown amount",
+                download.exceedsLimit
+                    ? ", but needs 'whence index start' to exceed max-backfill"
+                    : "");
     return WhenceException.withMetadata(failure.reason(), message, metadata);
   }
 }

@@ -273,6 +273,12 @@ class OnDemandIndexIT {
     topic.assertServedByBrokers(10);
     assertThat(topic.cli("topics")).containsPattern("large +1 +\\S+ +no");
     assertThat(node.process().log()).contains("\"start-index\"", "\"drop-index\"");
+
+    String window =
+        "queries {topic: 'large' from {epoch_ms: %d} to {epoch_ms: %d}} scan {max_bytes: 0}";
+    assertThat(topic.call("ResolveWindow", window.formatted(timeOf(10), timeOf(20))))
+        .contains("indexing has started", "to exceed max-backfill");
+    assertThat(topic.cli("index", "drop", "large")).contains("exit 0");
   }
 
   @Test
