@@ -1,6 +1,7 @@
 package io.whence.resolve;
 
 import io.whence.log.LogSnapshot;
+import io.whence.log.TimelineSearch;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.OffsetRange;
@@ -12,6 +13,7 @@ import io.whence.model.TimeWindow;
 import io.whence.model.TimestampType;
 import io.whence.model.WindowResolution;
 import io.whence.timeline.SegmentTimeline;
+import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,8 @@ public final class WindowBatch {
 
   private final SearchBatch firstRecords = new SearchBatch();
   private final SearchBatch lastRecords = new SearchBatch();
+  private final TimelineHit hit = new TimelineHit();
+  private final TimelineHit next = new TimelineHit();
 
   /** Sets the log at an index below {@link #CAPACITY}. An index with a null log is skipped. */
   public void set(int index, @Nullable LogSnapshot log) {
@@ -53,6 +57,15 @@ public final class WindowBatch {
       results[index] = countRecords(index, window, isolation);
     }
     return results;
+  }
+
+  /** Returns true if the loaded timelines show that no record from an offset on can match. */
+  public boolean endsBefore(LogSnapshot log, TimeWindow window, long offset) {
+    TimelineSearch timelines = log.timelines(IsolationLevel.READ_UNCOMMITTED);
+    return timelines != null
+        && log.isReadable(offset, log.highWatermark(), IsolationLevel.READ_UNCOMMITTED)
+        && timelines.lastAtOrBefore(window.toMs() - 1, hit, next) == TimelineSearch.Result.FOUND
+        && hit.offset() < offset;
   }
 
   @SuppressWarnings("ReferenceEquality")

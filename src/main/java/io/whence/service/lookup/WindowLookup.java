@@ -141,33 +141,28 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
     uncommitted.prepareRecordCheck(times);
     Bounded<WindowResolution> window = partition.view().resolveWindow(resolver, key.window());
     long stableEnd = window.value().bounds().endOffset();
-    return new Result(
-        window,
-        partition.view().untimedCount(),
-        stableEnd < uncommitted.bounds().endOffset()
-            && mayHaveRecordIn(uncommitted, times, stableEnd));
-  }
-
-  private boolean mayHaveRecordIn(LogView log, TimeWindow window, long fromOffset) {
+    boolean isHeldBack = stableEnd < uncommitted.bounds().endOffset();
     try {
-      return log.mayHaveRecordIn(window, fromOffset);
+      isHeldBack = isHeldBack && uncommitted.mayHaveRecordIn(times, stableEnd);
     } catch (WhenceException e) {
+      // The committed result is valid even if the later records are unreadable.
       scope.cancellation().check();
-      return true; // The committed result is valid even if the later records are unreadable.
     }
+    return new Result(window, partition.view().untimedCount(), isHeldBack);
   }
 
   /** Returns null if the check for held-back records needs more than the in-memory index. */
   private @Nullable Result inMemoryResult(
       WindowResolution found, TimeWindow window, LogSnapshot log) {
     boolean isHeldBack = false;
-    if (log.endOffset(isolation) < log.highWatermark()) {
+    long stableEnd = log.endOffset(isolation);
+    if (stableEnd < log.highWatermark() && !batch.endsBefore(log, window, stableEnd)) {
       IsolationLevel all = IsolationLevel.READ_UNCOMMITTED;
       if (!LogResolver.isInMemory(log, window, all)) {
         return null;
       }
       var range = resolver.resolveWindow(log, window, all, scope.cancellation()).range();
-      isHeldBack = range != null && range.endOffset() > log.endOffset(isolation);
+      isHeldBack = range != null && range.endOffset() > stableEnd;
     }
     return new Result(new Bounded<>(found, null), log.untimedCount(), isHeldBack);
   }
