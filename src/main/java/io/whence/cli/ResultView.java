@@ -18,6 +18,7 @@ record ResultView(
     PartitionError error,
     Optional<BoundedResult> bounded,
     boolean affectedByDeletion,
+    boolean isHeldBack,
     long untimedCount,
     Optional<Long> compactionCheckAgeMs) {
 
@@ -31,6 +32,7 @@ record ResultView(
                     answer.getError(),
                     ifSet(answer.hasBounded(), answer.getBounded()),
                     answer.getStartCut(),
+                    /* isHeldBack= */ false,
                     answer.getUntimedCount(),
                     ifSet(answer.hasCompactionCheckAgeMs(), answer.getCompactionCheckAgeMs())))
         .toList();
@@ -46,6 +48,7 @@ record ResultView(
                     answer.getError(),
                     ifSet(answer.hasBounded(), answer.getBounded()),
                     answer.getStartCut(),
+                    answer.getOpenTransaction(),
                     answer.getUntimedCount(),
                     ifSet(answer.hasCompactionCheckAgeMs(), answer.getCompactionCheckAgeMs())))
         .toList();
@@ -56,8 +59,8 @@ record ResultView(
   }
 
   /**
-   * Prints the notes about bounded results and deleted or untimed records, and adds the compacted
-   * partitions to {@code staleness}.
+   * Prints the notes about bounded results and deleted, untimed or held-back records, and adds the
+   * compacted partitions to {@code staleness}.
    */
   static void report(
       List<ResultView> results,
@@ -67,11 +70,15 @@ record ResultView(
     BoundedResults.printSummaryNote(
         results.stream().flatMap(result -> result.bounded.stream()).toList(), output);
     PartitionSet affected = new PartitionSet();
+    PartitionSet heldBack = new PartitionSet();
     UntimedRecords untimed = new UntimedRecords();
     for (ResultView result : results) {
       untimed.add(result.topic, result.partition, result.untimedCount);
       if (result.affectedByDeletion) {
         affected.add(result.topic, result.partition);
+      }
+      if (result.isHeldBack) {
+        heldBack.add(result.topic, result.partition);
       }
       result.compactionCheckAgeMs.ifPresent(
           ageMs -> staleness.addCompactedPartition(result.topic, result.partition, ageMs));
@@ -79,6 +86,10 @@ record ResultView(
     output.warnAboutDeletedRecords(affected);
     if (!output.json()) {
       untimed.warn(isEventTime, output);
+      if (!heldBack.isEmpty()) {
+        output.note(
+            "an open transaction may hold back records in " + heldBack + "; retry after it ends");
+      }
     }
   }
 }

@@ -15,7 +15,6 @@ import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
 import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
@@ -23,7 +22,6 @@ import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.TopicPartitions;
-import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQuery;
 import io.whence.v1.WindowQueryResult;
 import java.util.concurrent.Callable;
@@ -108,22 +106,8 @@ final class WindowCommand implements Callable<Integer> {
         response.getEventTimesCount() > 0,
         stalenessNotes,
         output);
-    warnAboutOpenTransactions(response);
     tally.printFailures(output);
     return tally.exitCode();
-  }
-
-  private void warnAboutOpenTransactions(ResolveWindowResponse response) {
-    PartitionSet heldBack = new PartitionSet();
-    for (WindowQueryResult result : response.getResultsList()) {
-      result.getAnswersList().stream()
-          .filter(WindowAnswer::getOpenTransaction)
-          .forEach(answer -> heldBack.add(result.getTopic(), answer.getPartition()));
-    }
-    if (!heldBack.isEmpty() && !output.json()) {
-      output.note(
-          "an open transaction may hold back records in " + heldBack + "; retry after it ends");
-    }
   }
 
   private ResolveWindowRequest request(Client client, Window window) {

@@ -204,17 +204,16 @@ public final class RemoteLog {
   }
 
   /**
-   * Starts a search for late records without waiting for it, so that it reuses the last fetch and
-   * can run before the counts.
+   * Starts a bounded search for late records without waiting for it, so that it reuses the last
+   * fetch and can run before the counts.
    *
    * @param skewEnd the offset up to which ordinary clock skew can place matches
    */
   void startLateSearch(long from, long skewEnd, TimeFilter filter, Scan.Horizon horizon) {
-    Scan scan =
-        scans.computeIfAbsent(
-            spec(Scan.Purpose.SEARCH, from, Long.MAX_VALUE, filter, horizon),
-            spec -> startScan(spec).prioritizeUpTo(skewEnd));
-    passFetchedRecordsTo(scan);
+    if (limits().allowBounded()) {
+      Scan.Spec spec = spec(Scan.Purpose.SEARCH, from, Long.MAX_VALUE, filter, horizon);
+      passFetchedRecordsTo(scans.computeIfAbsent(spec, s -> startScan(s).prioritizeUpTo(skewEnd)));
+    }
   }
 
   private Scan.Spec spec(

@@ -245,7 +245,7 @@ public final class RemoteSearch {
     TimeFilter filter = new TimeFilter(0, timestampMs);
     long skewEnd = skewEnd(LongMath.saturatedAdd(timestampMs, 1));
     long splitOffset = timestampMs == Long.MAX_VALUE ? end() : offsetAtOrAfter(timestampMs + 1);
-    startLateSearch(splitOffset, skewEnd, filter, Scan.Horizon.NONE);
+    log.startLateSearch(splitOffset, skewEnd, filter, Scan.Horizon.NONE);
     Optional<RecordStamp> inOrder = lastBefore(splitOffset, filter);
     Scan lateSearch = searchLateRecords(splitOffset, filter, Scan.Horizon.NONE);
     return new Bounded<>(
@@ -276,7 +276,7 @@ public final class RemoteSearch {
     // If the client accepts an inexact result, split the scan at the first record after the window.
     // The offsets before the split are needed only for the record counts.
     long splitOffset = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
-    startLateSearch(splitOffset, skewEnd, filter, horizon);
+    log.startLateSearch(splitOffset, skewEnd, filter, horizon);
     Optional<RecordStamp> last = lastMatchInRange(start, splitOffset, filter);
     Scan inOrder =
         log.scan(resumed ? Scan.Purpose.SEARCH : Scan.Purpose.COUNT, start, splitOffset, filter);
@@ -324,12 +324,6 @@ public final class RemoteSearch {
     return log.limits().allowBounded() && allowsOptionalScans() && lowerBound(timestampMs) < end()
         ? log.offsetHint(LongMath.saturatedAdd(timestampMs, ClockSkew.ORDINARY_MS))
         : 0;
-  }
-
-  private void startLateSearch(long from, long skewEnd, TimeFilter filter, Scan.Horizon horizon) {
-    if (log.limits().allowBounded()) {
-      log.startLateSearch(from, skewEnd, filter, horizon);
-    }
   }
 
   private Scan searchLateRecords(long from, TimeFilter filter, Scan.Horizon horizon) {

@@ -240,7 +240,7 @@ public final class Selection {
               "searching "
                   + plan.describeSize(ranges)
                   + " outside the window for late records; --max-lateness 1h limits this search,"
-                  + " and --allow-bounded skips it");
+                  + " and --allow-bounded limits it to 10 seconds");
     }
   }
 

@@ -187,12 +187,9 @@ public final class TopicHandlers {
   }
 
   private static SourceInfo sourceInfo(LogSource source, boolean ready, CallScope scope) {
+    var statistics = source.replication().statistics();
     var settings =
-        source
-            .replication()
-            .statistics()
-            .map(KafkaStatistics::settings)
-            .orElse(KafkaStatistics.Settings.HIDDEN);
+        statistics.map(KafkaStatistics::settings).orElse(KafkaStatistics.Settings.HIDDEN);
     return SourceInfo.newBuilder()
         .setBootstrapServers(settings.bootstrapServers())
         .setIndexStart(settings.start())
