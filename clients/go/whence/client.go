@@ -41,15 +41,21 @@ type Options struct {
 	AcceptStaleness time.Duration
 }
 
-// Using returns a client that shares this connection. An option with a zero value keeps this client's setting.
+// Using returns a client that shares this connection. An option with a zero value keeps this client's setting;
+// [Client.UsingOnly] resets it.
 func (c *Client) Using(options Options) *Client {
-	client := *c
-	client.options = Options{
+	return c.UsingOnly(Options{
 		Source:          cmp.Or(options.Source, c.options.Source),
 		ReadCommitted:   options.ReadCommitted || c.options.ReadCommitted,
 		Timeout:         cmp.Or(options.Timeout, c.options.Timeout),
 		AcceptStaleness: cmp.Or(options.AcceptStaleness, c.options.AcceptStaleness),
-	}
+	})
+}
+
+// UsingOnly returns a client that shares this connection. An option with a zero value has its default.
+func (c *Client) UsingOnly(options Options) *Client {
+	client := *c
+	client.options = options
 	return &client
 }
 

@@ -83,6 +83,12 @@ public final class WhenceClient implements AutoCloseable {
         calls, source, IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED, acceptStalenessMs);
   }
 
+  /** Restores the default isolation level. */
+  public WhenceClient withReadUncommitted() {
+    return new WhenceClient(
+        calls, source, IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED, acceptStalenessMs);
+  }
+
   /**
    * Lets start offsets, windows and lag skip the check for newer records in partitions whose
    * replica was in sync that recently.
