@@ -32,12 +32,16 @@ LIMIT_SECONDS = 120
 
 # A query is a topic and options. It reads a window (`from` and `for` are in seconds), or looks up a `start` offset.
 # The programs set their timeout last, so `source` and `committed` also test chained options.
+# `saved` reads the window of the first query of that topic with this option.
 QUERIES = {
     "orders": "records=20",
     "orders source=missing": "UNKNOWN_SOURCE",
     "trimmed for=15": "records=5 deleted",
     "transactions": "records=5",
     "transactions committed": "records=2 open-records open-window",
+    "transactions committed uncommitted": "records=5",
+    "transactions committed-reader from=60": "records=0",
+    "transactions committed-reader lateness=5": "records=2 open-records",
     "transactions committed for=3": "records=2",
     "transactions committed-reader": "records=2 open-records",
     "transactions committed-reader for=3": "records=2",
@@ -115,8 +119,8 @@ class Server:
         self._command += [f"-Dwhence.kafka.kafka.{each}" for each in ("start=never", "writable=true", "scan-budget=2M")]
         self.start()
 
-    def start(self) -> None:
-        self.process = Process(self._command, self._directory)
+    def start(self, *options: str) -> None:
+        self.process = Process([*self._command, *options], self._directory)
         wait_until(lambda: self.get("/q/health/ready"), self.process.output)
 
     def get(self, path: str) -> str:
@@ -212,6 +216,25 @@ class Installation:
         if wrong := results.items() - {**QUERIES, "new topic": "offset=0"}.items():
             raise Mismatch(f"unexpected results: {sorted(wrong)}")
 
+    def recreated_topic(self) -> None:
+        """A read-committed reader must not mistake the shorter log for an open transaction."""
+        topic, process = f"recreated-{self.name}", self.scenario("queries")
+        self.server.create(topic, 1)
+        self.server.append(topic, 0, range(40))
+        results = [process.request(f"{topic} saved")]
+        self.server.call("LogService/DeleteTopic", topic=topic)
+        self.server.create(topic, 1)
+        self.server.append(topic, 0, range(1))
+        results += [process.request(f"{topic} saved {reader}") for reader in ("", "committed-reader")]
+        process.finish()
+        if results != ["records=10", "STALE_TOPIC", "STALE_TOPIC"]:
+            raise Mismatch(f"unexpected results: {results}")
+
+    def index_marks(self) -> None:
+        process = self.scenario("queries")
+        process.request("compacted source=events")
+        process.finish("result records=1 compacted untimed\n")
+
     def added_partition(self) -> None:
         topic = f"grown-{self.name}"
         self.server.create(topic, 1)
@@ -289,6 +312,26 @@ def restart(server: Server, installations: list[Installation], expected: list[st
         yield functools.partial(check, reader)
 
 
+def add_indexed_source(server: Server) -> None:
+    """Restarts the server with an event-time index of a compacted topic, whose second record has no event time."""
+    server.call("LogService/CreateTopic", topic="compacted", config={"cleanup.policy": "compact"})
+    values = [base64.b64encode(json.dumps(each).encode()).decode() for each in ({"at": START_MS + 30_000}, {})]
+    records = [{"key": value, "value": value} for value in values]
+    server.call("LogService/Append", entries=[{"topic": "compacted", "partition": 0, "records": records}])
+    server.process.kill()
+    settings = (f"bootstrap={server.bootstrap}", "topics=compacted", "start=earliest", "event-time=value:/at")
+    server.start(*(f"-Dwhence.kafka.events.{each}" for each in settings))
+    query = {"topic": "compacted", "position": {"atOrAfter": {"epochMs": START_MS}}}
+
+    def is_indexed() -> bool:
+        with contextlib.suppress(Mismatch, OSError):
+            response = server.call("ResolverService/ResolveTimestamp", source="events", queries=[query])
+            return {"untimedCount", "compactionCheckAgeMs"} <= set(response["results"][0]["answers"][0])
+        return False
+
+    wait_until(is_indexed, server.process.output)
+
+
 def run(languages: list[str], server: Server) -> dict[str, list[list[str]]]:
     """Returns the problems of each scenario, by language, and stops the server."""
     problems: dict[str, list[list[str]]] = {language: [] for language in languages}
@@ -317,6 +360,7 @@ def run(languages: list[str], server: Server) -> dict[str, list[list[str]]]:
                 each.readme,
                 each.rebalance,
                 each.queries,
+                each.recreated_topic,
                 each.added_partition,
                 each.lost_response,
                 each.failures,
@@ -324,4 +368,7 @@ def run(languages: list[str], server: Server) -> dict[str, list[list[str]]]:
                 record(each, check.__name__, check)
         for each, finish in zip(installations, restart(server, installations, expected), strict=True):
             record(each, "restart", finish)
+        add_indexed_source(server)
+        for each in installations:
+            record(each, "index_marks", each.index_marks)
     return problems

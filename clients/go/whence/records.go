@@ -186,18 +186,18 @@ func (r *Records) request() *pb.ExportRecordsRequest {
 	return request
 }
 
-// limits looks up each partition's readable end and its first record past the maximum lateness, if either is needed.
+// limits looks up each partition's readable end and its first record past the maximum lateness.
 func (r *Records) limits(
-	ctx context.Context, export *pb.ExportRecordsRequest,
+	ctx context.Context, isolation pb.IsolationLevel,
 ) (map[TopicPartition]*pb.TimestampAnswer, error) {
 	position := &pb.Position{Kind: &pb.Position_Latest{Latest: &pb.LatestPosition{}}}
 	if ms := r.window.maxLatenessMs; ms != nil {
-		position.Kind = &pb.Position_AtOrAfter{AtOrAfter: point(time.UnixMilli(export.GetToMs() + *ms))}
-	} else if export.IsolationLevel == r.window.isolation {
-		return nil, nil
+		horizon := &pb.TimePoint_EpochMs{EpochMs: r.window.End.UnixMilli() + *ms}
+		position.Kind = &pb.Position_AtOrAfter{AtOrAfter: &pb.TimePoint{Form: horizon}}
 	}
 	request := &pb.ResolveTimestampRequest{
-		Source: export.Source, IsolationLevel: export.IsolationLevel, NoIndex: true, AcceptStalenessMs: new(int64(0)),
+		Source: r.window.source, IsolationLevel: isolation,
+		AllowUnusualTime: true, NoIndex: true, AcceptStalenessMs: new(int64(0)),
 	}
 	for topic := range r.window.topicIDs {
 		request.Queries = append(request.Queries, &pb.TimestampQuery{Topic: topic, Position: position})
@@ -212,8 +212,15 @@ func (r *Records) limits(
 	return limits, err
 }
 
-func (r *Records) addRanges(ctx context.Context, request *pb.ExportRecordsRequest) error {
-	limits, err := r.limits(ctx, request)
+func (r *Records) addRanges(ctx context.Context, request *pb.ExportRecordsRequest) (err error) {
+	var limits, uncommitted map[TopicPartition]*pb.TimestampAnswer
+	isStricter := request.IsolationLevel != r.window.isolation
+	if isStricter || r.window.maxLatenessMs != nil {
+		limits, err = r.limits(ctx, request.IsolationLevel)
+	}
+	if isStricter && err == nil {
+		uncommitted, err = r.limits(ctx, r.window.isolation)
+	}
 	if err != nil {
 		return err
 	}
@@ -231,7 +238,9 @@ func (r *Records) addRanges(ctx context.Context, request *pb.ExportRecordsReques
 			}
 			end = max(end, restEnd)
 		}
-		if request.IsolationLevel != r.window.isolation && limit.GetBounds() != nil && limit.Bounds.EndOffset < end {
+		logEnd := uncommitted[partition].GetBounds().GetEndOffset()
+		// If the log itself is shorter, it was truncated or recreated, which the export reports.
+		if limit.GetBounds() != nil && max(start, limit.Bounds.EndOffset) < end && end <= logEnd {
 			end, r.OpenTransaction = limit.Bounds.EndOffset, true
 		}
 		request.Ranges = append(request.Ranges, &pb.ExportRange{

@@ -8,6 +8,7 @@ import whence
 from confluent_kafka import Consumer
 
 TIME = datetime(2024, 3, 9, 2, 0, 30, tzinfo=timezone.utc)
+windows: dict[str, whence.Window] = {}
 
 
 def consume(client: whence.Client, bootstrap: str, group: str, mode: str, *topics: str) -> None:
@@ -74,6 +75,8 @@ def describe(client: whence.Client, topic: str, options: dict[str, str]) -> str:
         client = client.using(source=options["source"])
     if "committed" in options:
         client = client.using(read_committed=True)
+    if "uncommitted" in options:
+        client = client.using(read_committed=False)
     client = client.using(timeout=120)
     start = TIME + timedelta(seconds=int(options.get("from", 0)))
     if "start" in options:
@@ -86,6 +89,9 @@ def describe(client: whence.Client, topic: str, options: dict[str, str]) -> str:
         max_lateness=timedelta(seconds=int(options["lateness"])) if "lateness" in options else None,
         scan_bytes=int(options["bytes"]) if "bytes" in options else None,
     )
+    if "saved" in options:
+        window = windows.setdefault(topic, window)
+    first_marks = window.partitions[whence.TopicPartition(topic, 0)].marks
     reader = client.using(read_committed=True) if "committed-reader" in options else client
     where = {options["where"]: "1"} if "where" in options else None
     found = reader.records(window, contains=options.get("contains"), where=where)
@@ -95,6 +101,8 @@ def describe(client: whence.Client, topic: str, options: dict[str, str]) -> str:
         "deleted": window.deleted_records,
         "open-window": window.open_transaction,
         "open-records": found.open_transaction,
+        "untimed": first_marks.untimed_records,
+        "compacted": first_marks.compaction_check_age is not None,
         "as-bytes": found.searched_as_bytes,
         "absent": found.absent_fields,
     }

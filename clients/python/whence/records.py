@@ -13,6 +13,7 @@ import grpc
 from whence.errors import CallFailed, Failure, RecordsOmitted, ServerTooOld
 from whence.results import Window, _time, _to_ms
 from whence.retry import wait_to_retry
+from whence.v1.common_pb2 import IsolationLevel
 from whence.v1.export_service_pb2 import ExportRange, ExportRecordsRequest, ExportRecordsResponse
 from whence.v1.export_service_pb2_grpc import ExportServiceStub
 from whence.v1.log_service_pb2 import ReadRecord
@@ -73,7 +74,7 @@ class Records(Iterator[Record]):
     @property
     def absent_fields(self) -> list[str]:
         """The `where` pointers that none of the JSON values tested so far has."""
-        return [pointer for pointer, found in self._fields_found.items() if not found]
+        return sorted(pointer for pointer, found in self._fields_found.items() if not found)
 
     def __next__(self) -> Record:
         return next(self._records)
@@ -138,7 +139,10 @@ class Records(Iterator[Record]):
 
     def _ranges(self, request: ExportRecordsRequest, window: Window, resolve: _Resolve | None) -> Iterator[ExportRange]:
         """Includes the offsets that a bounded window did not search, up to its maximum lateness."""
-        limits = _limits(request, window, resolve) if resolve else {}
+        is_stricter = request.isolation_level != window._isolation
+        needs_limits = is_stricter or window._max_lateness is not None
+        limits = _limits(window, request.isolation_level, resolve) if resolve and needs_limits else {}
+        uncommitted = _limits(window, window._isolation, resolve) if resolve and is_stricter else {}
         for (topic, partition), found in window.partitions.items():
             start, end = found.start_offset, found.end_offset
             limit = limits.get((topic, partition), TimestampAnswer())
@@ -146,19 +150,19 @@ class Records(Iterator[Record]):
                 start = min(start, rest.start_offset) if start < end else rest.start_offset
                 end = max(end, min(rest.end_offset, limit.offset) if limit.HasField("record") else rest.end_offset)
             stable_end = limit.bounds.end_offset
-            if request.isolation_level != window._isolation and limit.HasField("bounds") and stable_end < end:
+            log_end = uncommitted.get((topic, partition), TimestampAnswer()).bounds.end_offset
+            # If the log itself is shorter, it was truncated or recreated, which the export reports.
+            if limit.HasField("bounds") and max(start, stable_end) < end <= log_end:
                 end, self.open_transaction = stable_end, True
             topic_id = window._topic_ids[topic]
             yield ExportRange(topic=topic, topic_id=topic_id, partition=partition, start_offset=start, end_offset=end)
 
 
-def _limits(export: ExportRecordsRequest, window: Window, resolve: _Resolve) -> dict[tuple[str, int], TimestampAnswer]:
-    """Looks up each partition's readable end and its first record past the maximum lateness, if either is needed."""
-    if window._max_lateness is None and export.isolation_level == window._isolation:
-        return {}
+def _limits(window: Window, isolation: IsolationLevel, resolve: _Resolve) -> dict[tuple[str, int], TimestampAnswer]:
+    """Looks up each partition's readable end and its first record past the maximum lateness."""
     request = ResolveTimestampRequest(
-        source=export.source,
-        isolation_level=export.isolation_level,
+        source=window._source,
+        isolation_level=isolation,
         allow_unusual_time=True,
         no_index=True,
         accept_staleness_ms=0,
@@ -168,7 +172,7 @@ def _limits(export: ExportRecordsRequest, window: Window, resolve: _Resolve) -> 
         if window._max_lateness is None:
             position.latest.SetInParent()
         else:
-            position.at_or_after.epoch_ms = export.to_ms + window._max_lateness // timedelta(milliseconds=1)
+            position.at_or_after.epoch_ms = _to_ms(window.end) + window._max_lateness // timedelta(milliseconds=1)
     return {(result.topic, each.partition): each for result in resolve(request).results for each in result.answers}
 
 

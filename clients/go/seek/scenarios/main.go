@@ -22,8 +22,9 @@ import (
 )
 
 var (
-	at  = time.Date(2024, 3, 9, 2, 0, 30, 0, time.UTC)
-	ctx = context.Background()
+	windows = map[string]*whence.Window{}
+	at      = time.Date(2024, 3, 9, 2, 0, 30, 0, time.UTC)
+	ctx     = context.Background()
 )
 
 func main() {
@@ -140,6 +141,9 @@ func queries(client *whence.Client, _ []string) {
 
 func describe(client *whence.Client, topics []string, options map[string]string) error {
 	client = client.Using(whence.Options{Source: options["source"], ReadCommitted: options["committed"] != ""})
+	if options["uncommitted"] != "" {
+		client = client.UsingOnly(whence.Options{Source: options["source"]})
+	}
 	client = client.Using(whence.Options{Timeout: 2 * time.Minute})
 	seconds := func(text string) time.Duration { return must(time.ParseDuration(text + "s")) }
 	start := at.Add(seconds(cmp.Or(options["from"], "0")))
@@ -161,18 +165,26 @@ func describe(client *whence.Client, topics []string, options map[string]string)
 	if err != nil {
 		return err
 	}
+	if options["saved"] != "" {
+		window = cmp.Or(windows[topics[0]], window)
+		windows[topics[0]] = window
+	}
 	filter, count := whence.Filter{Contains: options["contains"]}, 0
 	if pointer, ok := options["where"]; ok {
 		filter.Where = map[string]string{pointer: "1"}
 	}
 	found := client.Using(whence.Options{ReadCommitted: options["committed-reader"] != ""}).Records(window, filter)
-	for record, err := range found.All(ctx) {
-		must(record, err)
+	for _, err := range found.All(ctx) {
+		if err != nil {
+			return err
+		}
 		count++
 	}
 	_, known := window.Count()
+	marks := window.Partitions[whence.TopicPartition{Topic: topics[0]}].Marks
 	printResult(fmt.Sprint("records=", count), map[string]bool{
 		"bounded": !known, "deleted": window.DeletedRecords(), "open-window": window.OpenTransaction(),
+		"untimed": marks.UntimedRecords > 0, "compacted": marks.CompactionCheckAge != nil,
 		"open-records": found.OpenTransaction, "as-bytes": found.SearchedAsBytes > 0, "absent": len(found.AbsentFields()) > 0,
 	})
 	return nil

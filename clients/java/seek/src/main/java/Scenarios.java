@@ -8,6 +8,7 @@ import io.whence.client.RecordsOmittedException;
 import io.whence.client.Scan;
 import io.whence.client.SeekOnce;
 import io.whence.client.WhenceClient;
+import io.whence.client.Window;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /** The Java side of clients/conformance/scenarios.py, which documents the commands. */
 public final class Scenarios {
   private static final Instant TIME = Instant.parse("2024-03-09T02:00:30Z");
+  private static final Map<String, Window> WINDOWS = new TreeMap<>();
 
   public static void main(String[] args) throws IOException {
     try (var client = WhenceClient.connect(args[0])) {
@@ -141,8 +143,9 @@ public final class Scenarios {
           .skip(1)
           .forEach(word -> options.put(word.split("=")[0], word.replaceFirst(".*=", "")));
       var named = connection.withSource(options.getOrDefault("source", ""));
+      var chained = options.containsKey("committed") ? named.withReadCommitted() : named;
       var client =
-          (options.containsKey("committed") ? named.withReadCommitted() : named)
+          (options.containsKey("uncommitted") ? chained.withReadUncommitted() : chained)
               .withTimeouts(Duration.ofMinutes(2), Duration.ofMinutes(2));
       printReason(() -> describe(client, words.get(0), options));
     }
@@ -172,16 +175,35 @@ public final class Scenarios {
     }
     var end = start.plusSeconds(Long.parseLong(options.getOrDefault("for", "10")));
     var window = client.window(List.of(topic), start, end, scan);
+    if (options.containsKey("saved")) {
+      WINDOWS.putIfAbsent(topic, window);
+      window = WINDOWS.get(topic);
+    }
+    printRecords(reader, window, filter);
+  }
+
+  private static void printRecords(WhenceClient reader, Window window, Filter filter) {
+    var marks = window.partitions().values().iterator().next().marks();
     var found = reader.records(window, filter);
     printResult(
         "records=" + StreamSupport.stream(found.spliterator(), false).count(),
         Map.of(
-            "bounded", window.count().isEmpty(),
-            "deleted", window.deletedRecords(),
-            "open-window", window.openTransaction(),
-            "open-records", found.openTransaction(),
-            "as-bytes", found.searchedAsBytes() > 0,
-            "absent", !found.absentFields().isEmpty()));
+            "bounded",
+            window.count().isEmpty(),
+            "deleted",
+            window.deletedRecords(),
+            "open-window",
+            window.openTransaction(),
+            "open-records",
+            found.openTransaction(),
+            "untimed",
+            marks.untimedRecords() > 0,
+            "compacted",
+            marks.compactionCheckAge().isPresent(),
+            "as-bytes",
+            found.searchedAsBytes() > 0,
+            "absent",
+            !found.absentFields().isEmpty()));
   }
 
   private static void printResult(String result, Map<String, Boolean> marks) {

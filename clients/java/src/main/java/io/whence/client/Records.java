@@ -7,6 +7,7 @@ import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ExportServiceGrpc;
+import io.whence.v1.IsolationLevel;
 import io.whence.v1.LatestPosition;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
@@ -111,13 +112,21 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
   private void planRanges() {
     boolean isStricter = request.getIsolationLevel() != window.isolation;
     Map<PartitionId, TimestampAnswer> limits =
-        isStricter || window.maxLatenessMs.isPresent() ? limits() : Map.of();
+        isStricter || window.maxLatenessMs.isPresent()
+            ? limits(request.getIsolationLevel())
+            : Map.of();
+    Map<PartitionId, TimestampAnswer> uncommitted =
+        isStricter ? limits(window.isolation) : Map.of();
+    var unknown = TimestampAnswer.getDefaultInstance();
     ranges = new ArrayList<>();
     for (PartitionId id : window.partitions().keySet()) {
-      var limit = limits.getOrDefault(id, TimestampAnswer.getDefaultInstance());
+      var limit = limits.getOrDefault(id, unknown);
       var range = window.exportRange(id, limit.hasRecord() ? limit.getOffset() : Long.MAX_VALUE);
       long stableEnd = limit.getBounds().getEndOffset();
-      if (isStricter && limit.hasBounds() && stableEnd < range.getEndOffset()) {
+      long logEnd = uncommitted.getOrDefault(id, unknown).getBounds().getEndOffset();
+      long end = range.getEndOffset();
+      // If the log itself is shorter, it was truncated or recreated, which the export reports.
+      if (limit.hasBounds() && Math.max(range.getStartOffset(), stableEnd) < end && end <= logEnd) {
         range.setEndOffset(stableEnd);
         openTransaction = true;
       }
@@ -126,14 +135,15 @@ public final class Records implements Iterable<LogRecord>, AutoCloseable {
   }
 
   /** Looks up each partition's readable end and its first record past the maximum lateness. */
-  private Map<PartitionId, TimestampAnswer> limits() {
+  private Map<PartitionId, TimestampAnswer> limits(IsolationLevel isolation) {
     var position = Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
     window.maxLatenessMs.ifPresent(
-        ms -> position.setAtOrAfter(Fields.point(window.end().plusMillis(ms))));
+        ms -> position.getAtOrAfterBuilder().setEpochMs(request.getToMs() + ms));
     var lookup =
         ResolveTimestampRequest.newBuilder()
             .setSource(window.source)
-            .setIsolationLevel(request.getIsolationLevel())
+            .setIsolationLevel(isolation)
+            .setAllowUnusualTime(true)
             .setNoIndex(true)
             .setAcceptStalenessMs(0);
     for (String topic : window.topicIds.keySet()) {
