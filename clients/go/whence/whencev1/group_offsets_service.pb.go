@@ -3114,7 +3114,8 @@ type PartitionLag struct {
 	TrendWindowMs *int64 `protobuf:"varint,21,opt,name=trend_window_ms,json=trendWindowMs,proto3,oneof" json:"trend_window_ms,omitempty"`
 	// The estimated time until the lag is 0 at the measured rates, in milliseconds. 0 if there are no
 	// unread records or the group keeps up. Otherwise set only for CATCHING_UP, while the samples
-	// are precise enough for an error of at most 20%.
+	// are precise enough for an error of at most 20% at steady rates. A consumer that reads its
+	// partitions in long turns can exceed that error.
 	CatchUpMs *int64 `protobuf:"varint,22,opt,name=catch_up_ms,json=catchUpMs,proto3,oneof" json:"catch_up_ms,omitempty"`
 	// The least time until retention can delete the next unread record if the group does not advance,
 	// in milliseconds. 0 if it may already. The record can last longer, because Kafka deletes whole

@@ -124,7 +124,8 @@ final class CommitSeries {
     if (trend == LagTrend.FALLING_BEHIND && (growth > 0 || windowMs < PERIOD_MS)) {
       return trend;
     }
-    if (windowMs < 4 * gapMs) {
+    // Only a late record makes the time lag grow faster than the clock.
+    if (windowMs < 4 * gapMs || (hasTimes && !hasWaits && driftMs > windowMs + gapMs)) {
       return trend;
     }
     if (!isTolerated() && growth > noise && (!hasTimes || driftMs > toleranceMs)) {

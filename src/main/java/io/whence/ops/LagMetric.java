@@ -80,7 +80,7 @@ enum LagMetric implements Metric {
   VIOLATED(
       "whence.group.lag.violated",
       Kind.GAUGE,
-      "1 if the group violates an [alert rule](lag.md#alerts), otherwise 0. Absent while unknown.",
+      "1 if the group violates the rule behind a group alert, otherwise 0. Absent while unknown.",
       "source",
       "group",
       "topic",

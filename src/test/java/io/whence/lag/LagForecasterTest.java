@@ -136,6 +136,17 @@ class LagForecasterTest {
   }
 
   @Test
+  void lateRecordInABacklogFromBeforeStartup_isNoTrend() {
+    script(180_000, 100, 100);
+    var unused = trends(8);
+    for (int i = 0; i < 20; i++) {
+      end += 500; // The traffic rises, while the consumer holds its distance.
+      lateMs = -5_000L * (i + 1) + (i == 15 ? HOUR_MS : 0);
+      assertThat(trends(1)).doesNotContain(LagTrend.FALLING_BEHIND);
+    }
+  }
+
+  @Test
   void singleCommitBetweenTwoSamples_givesNoTrend() {
     commitEveryMs = 45_000;
     script(120_000, 100, 80);

@@ -85,9 +85,9 @@ final class ExportTally {
     }
     if (searchedAsBytes > 0) {
       output.warn(
-          "matches may be missing: searched "
+          "matches may be missing: "
               + Plurals.count(searchedAsBytes, "record")
-              + " with a schema ID as bytes; add --decode");
+              + " with a schema ID did not match as bytes; add --decode");
     }
     if (notJson > 0) {
       output.warn(

@@ -96,7 +96,7 @@ class ExportSearchTest {
   @Test
   void framedValueSearchedAsBytes_isReportedEvenIfOthersMatch() {
     assertThat(export("--contains failed").err())
-        .contains("searched 1 record with a schema ID as bytes");
+        .contains("1 record with a schema ID did not match as bytes");
     assertThat(export("--contains failed --to-offset 2").err()).doesNotContain("as bytes");
   }
 
