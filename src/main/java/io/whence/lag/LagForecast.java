@@ -42,8 +42,12 @@ public record LagForecast(
     return catchUpMs.orElse(-1) == 0;
   }
 
+  /** Returns the other forecast if this has no trend, or the same trend without a catch-up time. */
   LagForecast orElse(LagForecast other) {
-    return trend == LagTrend.UNKNOWN ? other : this;
+    return trend == LagTrend.UNKNOWN
+            || (trend == other.trend && trend == LagTrend.CATCHING_UP && catchUpMs.isEmpty())
+        ? other
+        : this;
   }
 
   LagForecast withRetentionMarginMs(OptionalLong marginMs) {

@@ -405,6 +405,15 @@ class LagForecasterTest {
   }
 
   @Test
+  void samplesOfCalls_addACatchUpTimeButCannotChangeAPolledTrend() {
+    LagForecast sampled = forecast(LagTrend.CATCHING_UP, 900);
+    LagForecast stalled = forecast(LagTrend.STALLED, -1);
+
+    assertThat(forecast(LagTrend.CATCHING_UP, -1).orElse(sampled)).isEqualTo(sampled);
+    assertThat(stalled.orElse(sampled)).isEqualTo(stalled);
+  }
+
+  @Test
   void combiningPartitionForecasts_returnsTheWorstForecast() {
     LagForecast slow = forecast(LagTrend.CATCHING_UP, 900);
     LagForecast stalled = forecast(LagTrend.STALLED, -1);
