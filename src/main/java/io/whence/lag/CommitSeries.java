@@ -152,10 +152,12 @@ final class CommitSeries {
     long windowMs = latest.timeMs - start.timeMs;
     double shrinkage = (double) (start.backlog - latest.backlog);
     long elapsedMs = nowMs - latest.timeMs;
+    // A consumer that reads its partitions in turn may not have touched these since their commits.
+    double error = noise + arrivalsPerMs * (double) elapsedMs;
     // Estimate only once neither the timing of samples nor random arrivals can be off by a fifth.
     boolean isPrecise =
-        latest.backlog >= 15 * (noise + arrivalsPerMs * (double) elapsedMs)
-            && shrinkage >= Math.max(10 * noise, 20 * Math.sqrt(arrivalsPerMs * (double) windowMs));
+        latest.backlog >= 15 * error
+            && shrinkage >= Math.max(10 * error, 20 * Math.sqrt(arrivalsPerMs * (double) windowMs));
     if (trend != LagTrend.CATCHING_UP || !isPrecise) {
       return LagForecast.of(trend, windowMs, -1);
     }

@@ -35,7 +35,7 @@ public final class LagMonitor {
   private final LagHistory history =
       new LagHistory(capacity(HEAP_BYTES / 16, LagHistory.SERIES_BYTES));
   private volatile LagForecaster polls = new LagForecaster(MAX_PARTITIONS);
-  private volatile LagForecaster calls = new LagForecaster(MAX_PARTITIONS / 2);
+  private volatile LagForecaster calls = new LagForecaster(MAX_PARTITIONS);
   private long lastMs;
 
   public LagMonitor(InstantSource clock, AllowedDelays delays) {
@@ -52,7 +52,7 @@ public final class LagMonitor {
     long nowMs = clock.millis();
     if (lastMs - nowMs > PartitionProgress.MIN_STALL_MS) {
       polls = new LagForecaster(MAX_PARTITIONS);
-      calls = new LagForecaster(MAX_PARTITIONS / 2);
+      calls = new LagForecaster(MAX_PARTITIONS);
     }
     lastMs = nowMs;
     return nowMs;
