@@ -153,7 +153,8 @@ final class CommitSeries {
     double shrinkage = (double) (start.backlog - latest.backlog);
     long elapsedMs = nowMs - latest.timeMs;
     // A consumer that reads its partitions in turn may not have touched these since their commits.
-    double error = noise + arrivalsPerMs * (double) elapsedMs;
+    long untouchedMs = Math.max(0, elapsedMs - PartitionProgress.MIN_INTERVAL_MS);
+    double error = noise + arrivalsPerMs * (double) untouchedMs;
     // Estimate only once neither the timing of samples nor random arrivals can be off by a fifth.
     boolean isPrecise =
         latest.backlog >= 15 * error
