@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  */
 public record LagForecast(
     LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, OptionalLong marginMs) {
-  /** A consumer whose commits are less than this far behind keeps up. Bursts cause such delays. */
+  /** With the default allowed delay, a consumer less than this far behind keeps up. */
   public static final long TOLERATED_LAG_MS = 120_000;
 
   /** A retention margin below this is a risk, if the record has also waited for longer. */

@@ -27,7 +27,7 @@ public final class TopicLagSum {
   private final boolean unsubscribed;
 
   /**
-   * What the topics of a poll or call share.
+   * The state that all topics of a poll or call share.
    *
    * @param samples receives the samples; only a poll passes {@code polls}
    * @param timeMs when the committed offsets were read

@@ -27,7 +27,7 @@ record Scenario(
   private static final List<Integer> PARTITIONS = List.of(1, 3, 12, 48, 200);
   private static final List<Integer> COMMIT_SECONDS = List.of(1, 5, 45, 120, 300);
 
-  /** What happens during the group's two-hour event, and the minutes within which it must alert. */
+  /** The group's behavior in its two-hour event, and the minutes within which it must alert. */
   enum Kind {
     HEALTHY(0),
     /** A job that starts every 30 or 60 minutes and exits when it has read everything. */
