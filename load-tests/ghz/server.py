@@ -17,6 +17,7 @@ class Server:
         java = os.environ["JAVA"] if "JAVA" in os.environ else shutil.which("java")
         self.java = java
         command = [java, "-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"]
+        command += ["-XX:FreqInlineSize=75", "-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9"]
         command += ["-Dwhence.grpc.port=0", "-Dwhence.http.port=0", f"-Dwhence.data={data}"]
         command += [f"-D{key}={value}" for key, value in (settings or {}).items()] + ["-jar", str(jar)]
         self.log = pathlib.Path(f"{data}.log")
