@@ -67,6 +67,9 @@ final class CommitSeries {
 
   private float arrivalsPerMs;
 
+  /** The most offsets by which a recent commit departed from the rate of catching up. */
+  private float jitter;
+
   CommitSeries(Commit first, long toleratedMs) {
     this.toleratedMs = toleratedMs;
     nextStart = extreme = latest = first;
@@ -82,7 +85,19 @@ final class CommitSeries {
     arrivalsPerMs = noise / (float) gapMs;
   }
 
+  private void addJitter(Commit commit) {
+    if (start == null || trend != LagTrend.CATCHING_UP) {
+      jitter = 0;
+      return;
+    }
+    float stepMs = (float) (commit.timeMs - latest.timeMs);
+    float rate = (float) (latest.backlog - start.backlog) / (float) (latest.timeMs - start.timeMs);
+    float departure = Math.abs((float) (commit.backlog - latest.backlog) - rate * stepMs);
+    jitter = Math.max(departure, jitter * (1 - stepMs / (2 * PERIOD_MS)));
+  }
+
   void add(Commit commit) {
+    addJitter(commit);
     latest = commit;
     long reversal = (extreme.backlog - commit.backlog) * (trend == LagTrend.CATCHING_UP ? -1 : 1);
     // Start over at a turning point, so that the earlier trend does not mask the new one.
@@ -155,9 +170,10 @@ final class CommitSeries {
     // A consumer that reads its partitions in turn may not have touched these since their commits.
     long untouchedMs = Math.max(0, elapsedMs - PartitionProgress.MIN_INTERVAL_MS);
     double error = noise + arrivalsPerMs * (double) untouchedMs;
-    // Estimate only once neither the timing of samples nor random arrivals can be off by a fifth.
+    // Estimate only once sample timing, uneven reading and random arrivals cannot cost a fifth.
     boolean isPrecise =
         latest.backlog >= 15 * error
+            && shrinkage >= 10 * (jitter - noise)
             && shrinkage >= Math.max(10 * error, 20 * Math.sqrt(arrivalsPerMs * (double) windowMs));
     if (trend != LagTrend.CATCHING_UP || !isPrecise) {
       return LagForecast.of(trend, windowMs, -1);

@@ -35,6 +35,7 @@ final class PartitionProgress {
   private final long firstSampleMs;
   private Sample latest;
   private @Nullable CommitSeries commits;
+  private @Nullable Commit skipped;
   private long arrivals;
   private long committedAtMs;
   private long idleSinceMs;
@@ -81,6 +82,7 @@ final class PartitionProgress {
     } else {
       waitMs = LongMath.saturatedAdd(waitMs, gapMs);
     }
+    skipped = topic.hasFinishedBacklog(sample.timeMs) ? null : skipped;
     behind = isBehind;
     latest = sample;
   }
@@ -98,6 +100,7 @@ final class PartitionProgress {
             nextWaitMs,
             sample.timeLagMs,
             gapMs);
+    skipped = null;
     if (commits == null || isPaused() || latest.belowStart || sample.committed < latest.committed) {
       commits = new CommitSeries(commit, topic.toleratedMs());
     } else {
@@ -109,7 +112,8 @@ final class PartitionProgress {
       seenMs = isStalled() ? Math.max(MIN_STALL_MS, 2 * intervalMs) : seenMs;
       // Forget slowly, because a rebalance causes an early commit.
       intervalMs = Math.min(AllowedDelays.DEFAULT_MS, Math.max(seenMs, intervalMs * 3 / 4));
-      topic.addCommit(nowMs, intervalMs, keptUp, sample.committed < latest.committed);
+      topic.addCommit(
+          nowMs, committedAtMs, intervalMs, keptUp, sample.committed < latest.committed);
       committedAtMs = nowMs;
     }
   }
@@ -146,8 +150,19 @@ final class PartitionProgress {
     return isStalled() || idleMs() >= CommitSeries.PERIOD_MS;
   }
 
+  /**
+   * Counts the present lag as a commit if records have waited since before the given time. A
+   * consumer that reads its partitions in turn leaves most of its backlog in those that it skips.
+   */
+  void addSkippedCommit(long sinceMs, long gapMs) {
+    if (idleMs() > latest.timeMs - sinceMs) {
+      long backlog = latest.end - latest.committed;
+      skipped = new Commit(latest.timeMs, backlog, waitMs, waitMs, latest.timeLagMs, gapMs);
+    }
+  }
+
   @Nullable Commit lastCommit() {
-    return commits == null ? null : commits.latest();
+    return commits == null ? null : skipped == null ? commits.latest() : skipped;
   }
 
   long arrivals() {

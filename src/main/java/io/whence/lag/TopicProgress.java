@@ -17,6 +17,10 @@ final class TopicProgress {
   private long sampledAtMs;
   private long committedAtMs;
   private long backlogCommitAtMs;
+
+  /** The start of the latest commit interval that ended with a backlog in its partition. */
+  private long backlogIntervalStartMs;
+
   private long intervalMs;
   private boolean unsubscribed;
   private boolean wasStuck;
@@ -56,10 +60,14 @@ final class TopicProgress {
     return unsubscribed;
   }
 
-  void addCommit(long nowMs, long partitionIntervalMs, boolean keptUp, boolean rewound) {
+  void addCommit(
+      long nowMs, long previousMs, long partitionIntervalMs, boolean keptUp, boolean rewound) {
     intervalMs = partitionIntervalMs == 0 ? intervalMs : partitionIntervalMs;
     committedAtMs = nowMs;
-    backlogCommitAtMs = keptUp ? backlogCommitAtMs : nowMs;
+    if (!keptUp) {
+      backlogCommitAtMs = nowMs;
+      backlogIntervalStartMs = Math.max(backlogIntervalStartMs, previousMs);
+    }
     total = rewound ? null : total;
     unsubscribed = false;
   }
@@ -71,6 +79,11 @@ final class TopicProgress {
   boolean isStall(long idleMs, long partitionIntervalMs, long nowMs) {
     return idleMs >= allowedMs
         || isLate(Math.min(idleMs, nowMs - backlogCommitAtMs), partitionIntervalMs);
+  }
+
+  /** Returns whether the group has stopped working on a backlog, in all partitions. */
+  boolean hasFinishedBacklog(long nowMs) {
+    return nowMs - backlogCommitAtMs >= Math.max(toleratedMs(), 2 * intervalMs);
   }
 
   boolean isLate(long idleMs, long partitionIntervalMs) {
@@ -98,6 +111,9 @@ final class TopicProgress {
     List<Commit> lagging = new ArrayList<>();
     long arrivals = 0;
     for (PartitionProgress progress : partitions) {
+      if (backlogCommitAtMs == nowMs) {
+        progress.addSkippedCommit(backlogIntervalStartMs, gapMs);
+      }
       Commit commit = progress.lastCommit();
       if (commit == null || (progress.isPaused() && !isSlow)) {
         total = null;

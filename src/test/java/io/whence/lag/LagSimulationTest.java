@@ -81,6 +81,23 @@ class LagSimulationTest {
   }
 
   @Test
+  @Tag(Tags.EXTERNAL_TOOLS)
+  void partitionsReadInTurn_growthAlertsAndEstimateIsAccurate() throws IOException {
+    List<String> names =
+        List.of(
+            "AT_30_TO_90_PERCENT-DAILY-12p-1s-ALL-turns",
+            "AT_30_TO_90_PERCENT-SMOOTH-48p-300s-ALL-txn-turns");
+
+    Run run = simulate(REGRESSION_SEED, 7 * 24, scenario -> names.contains(scenario.name()));
+
+    assertThat(run.groups).hasSameSizeAs(names);
+    assertThat(estimateErrors.getCount()).isPositive();
+    assertThat(List.of(falseAlerts, lateAlerts, forecasts))
+        .flatMap(each -> each.messages)
+        .isEmpty();
+  }
+
+  @Test
   @Tag(Tags.CAMPAIGN)
   void oneWeek_alertsFireForFaultsOnly() throws IOException {
     var unused = simulate(REGRESSION_SEED, 7 * 24);
@@ -97,15 +114,24 @@ class LagSimulationTest {
     assertMissRatesAtMost(0.01, 0.01, 0.02);
   }
 
-  private record Run(List<SimulatedGroup> groups, AlertReplay alerts) {}
+  private record Run(List<SimulatedGroup> groups, AlertReplay alerts, List<Episode> episodes) {}
 
   private Run simulate(long seed, int hours) throws IOException {
+    Run run = simulate(seed, hours, scenario -> true);
+    assertThat(run.episodes)
+        .extracting(Episode::alert)
+        .contains(NEAR_RETENTION, "WhenceGroupBehind");
+    return run;
+  }
+
+  private Run simulate(long seed, int hours, Predicate<Scenario> selection) throws IOException {
     Random random = new Random(seed);
     List<SimulatedGroup> groups = new ArrayList<>();
     Scenario.all(random)
         .forEach(
             each ->
                 groups.add(new SimulatedGroup(each, hours * 3_600, new Random(random.nextLong()))));
+    groups.removeIf(group -> !selection.test(group.scenario));
     var registry = new SimpleMeterRegistry();
     var alerts = new AlertReplay();
     try (LagGauges gauges =
@@ -127,8 +153,7 @@ class LagSimulationTest {
     for (SimulatedGroup group : groups) {
       checkGroup(seed, group, episodesOf(group, episodes));
     }
-    assertThat(episodes).extracting(Episode::alert).contains(NEAR_RETENTION, "WhenceGroupBehind");
-    return new Run(groups, alerts);
+    return new Run(groups, alerts, episodes);
   }
 
   private void assertMissRatesAtMost(double falseAlert, double lateAlert, double forecast) {
