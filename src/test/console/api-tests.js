@@ -60,6 +60,12 @@ export async function apiTests(t, { http, grpc: address }) {
     assert.match(await post(`${http}/whence.peer.v1.PeerService/PeerPing`), /^404/);
   });
 
+  await t.test('a wrong service or field is answered with the right ones', async () => {
+    const commit = '/whence.v1.GroupOffsetsService/CommitOffset';
+    assert.match(await post(`${http}/whence.v1.ResolverService/CommitOffset`), new RegExp(`^404.*${commit}`));
+    assert.match(await post(http + commit, '{"entries":[{"offset":1}]}'), /^400.*nextOffset.*allowRewind/);
+  });
+
   await t.test('lookups keep 64-bit offsets over HTTP/1.1 and HTTP/2', async () => {
     for (const { resolver } of [connect, connectClients(http, 'admin', '2')]) {
       const { results } = await resolver.resolveTimestamp({

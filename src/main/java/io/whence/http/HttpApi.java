@@ -59,13 +59,17 @@ public final class HttpApi {
       List<String> allowedHosts,
       InstantSource clock) {
     BrowserGuard guard = new BrowserGuard(allowedHosts, access);
-    for (Procedure procedure : Procedure.all(operations)) {
+    List<Procedure> procedures = Procedure.all(operations);
+    for (Procedure procedure : procedures) {
       router
-          .post("/" + procedure.method().getFullMethodName())
+          .post(procedure.path())
           .handler(guard::check)
           .handler(route -> handle(route, procedure));
     }
-    router.postWithRegex("/whence\\.v1\\..*").handler(guard::check).handler(HttpApi::notFound);
+    router
+        .postWithRegex("/whence\\.v1\\..*")
+        .handler(guard::check)
+        .handler(route -> notFound(route, procedures));
     router
         .get("/console/time")
         .handler(guard::check)
@@ -89,15 +93,20 @@ public final class HttpApi {
     return unaryCalls.get() == 0 || drained.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private static void notFound(RoutingContext route) {
+  private static void notFound(RoutingContext route, List<Procedure> procedures) {
+    String path = route.normalizedPath();
+    String method = path.substring(path.lastIndexOf('/') + 1);
+    String remedy =
+        procedures.stream()
+            .filter(procedure -> procedure.name().equalsIgnoreCase(method))
+            .map(procedure -> "did you mean " + procedure.path() + "?")
+            .findFirst()
+            .orElse("see docs/guides/call-the-api.md, and use gRPC for StreamResolveTimestamp");
     route.request().resume();
     ConnectErrors.send(
         route.response(),
         404,
-        WhenceException.of(
-            ErrorReason.UNSUPPORTED,
-            "no such procedure; check the service and method names, and use gRPC for"
-                + " StreamResolveTimestamp"));
+        WhenceException.of(ErrorReason.UNSUPPORTED, "no such procedure; " + remedy));
   }
 
   private void handle(RoutingContext route, Procedure procedure) {

@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -138,7 +139,8 @@ final class JsonMessages {
         return field;
       }
     }
-    throw invalid(type.getName() + " has no field '" + name + "'");
+    List<String> valid = type.getFields().stream().map(FieldDescriptor::getJsonName).toList();
+    throw invalid(type.getName() + " has no field '" + name + "'; its fields are " + valid);
   }
 
   private static WhenceException invalid(String problem) {

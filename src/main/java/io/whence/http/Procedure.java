@@ -57,6 +57,10 @@ record Procedure(MethodDescriptor<?, ?> method, Object operation) {
     return Objects.requireNonNull(method.getBareMethodName());
   }
 
+  String path() {
+    return "/" + method.getFullMethodName();
+  }
+
   boolean isStream() {
     return !method.getType().serverSendsOneMessage();
   }

@@ -39,10 +39,15 @@ public final class FailureHandler
 
   private static String messageOf(ParameterException e) {
     String message = String.valueOf(e.getMessage()).replaceFirst("^Error: ", "");
+    CommandLine command = e.getCommandLine();
+    if (command.getParent() != null && !command.getSubcommands().isEmpty()) {
+      return "'%s' must be followed by a subcommand: %s"
+          .formatted(
+              command.getCommandName(), String.join(" or ", command.getSubcommands().keySet()));
+    }
     if (e instanceof UnmatchedArgumentException unmatched) {
       String firstUnmatched = unmatched.getUnmatched().get(0);
-      if (firstUnmatched.matches("--profile(=.*)?")
-          && !e.getCommandLine().getSubcommands().isEmpty()) {
+      if (firstUnmatched.matches("--profile(=.*)?") && !command.getSubcommands().isEmpty()) {
         return "--profile goes after the command, as in 'whence topics --profile NAME'";
       }
       String problem =

@@ -61,8 +61,8 @@ final class BrokerLimitations {
         .map(
             fault ->
                 ("partitions that cannot be indexed are served from the brokers, without watches,"
-                        + " histograms or local_only; set whence.kafka.%s.start=never if that is"
-                        + " intended. Cause: %s")
+                        + " exact histograms or local_only; set whence.kafka.%s.start=never if that"
+                        + " is intended. Cause: %s")
                     .formatted(source, fault.message()));
   }
 

@@ -197,6 +197,9 @@ class ProfileSelectionTest extends CommandFixture {
           topics --profile --format table | needs exactly one name
           topics --profile prod --profile open | needs exactly one name
           --profile prod topics | goes after the command
+          index --profile prod | followed by a subcommand: start or drop
+          index orders --profile prod | followed by a subcommand: start or drop
+          policy --profile prod | followed by a subcommand: check
           topics --profile broken | line 14: 'token-file' names a file that does not exist
           topics --profile kafka --tls | line 8) sets --bootstrap-server, --command-config.
           replay t --to-topic u --to-profile prod | names a server
