@@ -61,6 +61,15 @@ def missing_rules():
             yield f"pom.xml: no reason is given for the rule {rule}"
 
 
+def unlisted_rpcs() -> Iterator[str]:
+    guide = "docs/guides/call-the-api.md"
+    table = read(guide).partition("## RPCs")[2]
+    for proto in tracked("proto/whence/v1/*.proto"):
+        for name in re.findall(r"(?m)^ *(?:service|rpc) (\w+)", read(proto)):
+            if f"`{name}`" not in table:
+                yield f"{guide}: {name} is not listed"
+
+
 def unlinked_pages() -> Iterator[str]:
     linked = {target.partition("#")[0] for target in LINK.findall(read("README.md"))}
     for name in tracked("docs/*.md"):
@@ -94,7 +103,7 @@ def unknown_classes() -> Iterator[str]:
 def main():
     documents = tracked("*.md")
     problems = [problem for document in documents for problem in broken_links(document)]
-    for find in (missing_reasons, missing_rules, unlinked_pages, undefined_citations, unknown_classes):
+    for find in (missing_reasons, missing_rules, unlisted_rpcs, unlinked_pages, undefined_citations, unknown_classes):
         problems.extend(find())
     print(*problems, sep="\n", end="\n" if problems else "")
     print(f"{len(documents)} documents, {len(problems)} problems")

@@ -32,6 +32,7 @@ final class GuideShell implements AutoCloseable {
     this.directory = directory;
     this.replacements = new HashMap<>(replacements);
     this.replacements.put("localhost:8080", "127.0.0.1:" + httpPort);
+    this.replacements.put("localhost:9000", "localhost:" + grpcPort);
     int httpsPort = FreePorts.next();
     this.replacements.put("localhost:8443", "localhost:" + httpsPort);
     this.replacements.put("tls-port=8443", "tls-port=" + httpsPort);
@@ -96,7 +97,7 @@ final class GuideShell implements AutoCloseable {
     return process;
   }
 
-  /** Returns the PATH prefix for the release that the deployment guide has unpacked, if any. */
+  /** Returns the PATH prefix for the unpacked release and the tools in {@code ~/opt}. */
   private String installedBin() throws IOException {
     try (Stream<Path> releases = Files.list(Files.createDirectories(home.resolve("opt")))) {
       return releases.map(release -> release.resolve("bin") + ":").collect(Collectors.joining());

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.whence.decode.FakeRegistry;
 import io.whence.testkit.CertificateAuthority;
+import io.whence.testkit.GoProgram;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.OidcIssuer;
 import io.whence.testkit.Tags;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands in docs/guides against the distribution and real brokers, and compares their
- * exit codes and output with the guides. Needs Bash, tar, curl, jq and OpenSSL.
+ * exit codes and output with the guides. Needs Bash, tar, curl, jq, OpenSSL, Go and protoc.
  */
 @Tag(Tags.EXTERNAL_TOOLS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -67,6 +68,7 @@ class GuidesIT {
     assertThat(GUIDES.toFile().list())
         .containsExactlyInAnyOrder(
             "a-group-is-stuck.md",
+            "call-the-api.md",
             "deploy.md",
             "inspect-a-broker-disk.md",
             "monitor-time-lag.md",
@@ -78,6 +80,25 @@ class GuidesIT {
             "rewind-a-group.md",
             // Needs real issuers, so PolicyParserTest checks only its policies.
             "sign-in.md");
+  }
+
+  @Test
+  void apiGuide_commitsResolvedOffsetsAndGeneratesStubs() throws Exception {
+    Path bin = Files.createDirectories(home.resolve("opt/tools/bin"));
+    for (GoProgram program :
+        List.of(GoProgram.GRPCURL, GoProgram.PROTOC_GEN_GO, GoProgram.PROTOC_GEN_GO_GRPC)) {
+      Files.createSymbolicLink(bin.resolve(program.path().getFileName()), program.path());
+    }
+    List<GuideStep> steps = new ArrayList<>(steps("call-the-api.md"));
+    steps.add(0, new GuideStep("", "cp -R ~/opt/whence*/proto .", ""));
+    steps.addAll(steps("../http-api.md"));
+
+    run(directory, steps);
+
+    assertThat(ExampleData.committed(prod, "billing")).containsExactly(60L, 60L, 40L);
+    assertThat(directory.resolve("whencev1/resolver_service_grpc.pb.go"))
+        .content()
+        .contains("package whencev1", "func NewResolverServiceClient");
   }
 
   @Test
