@@ -70,8 +70,12 @@ record Manifests(List<HasMetadata> documents) {
 
   /** Returns the container's variables from ConfigMaps. As in a pod, the last source wins. */
   Map<String, String> settings() {
+    return settings(container());
+  }
+
+  Map<String, String> settings(Container container) {
     Map<String, String> settings = new HashMap<>();
-    for (EnvFromSource source : container().getEnvFrom()) {
+    for (EnvFromSource source : container.getEnvFrom()) {
       String name = source.getConfigMapRef().getName();
       settings.putAll(
           named(ConfigMap.class, name)

@@ -1,0 +1,13 @@
+# An example application with Whence in its pod. Copy this directory, or merge it into your own workload.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - deployment.yaml
+configMapGenerator:
+  - name: whence-sidecar
+    envs:
+      - settings.env
+images:
+  - name: whence
+    newName: whence
+    newTag: 1.1.0
