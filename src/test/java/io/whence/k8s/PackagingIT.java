@@ -1,6 +1,7 @@
 package io.whence.k8s;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.testkit.Command;
 import io.whence.testkit.Tags;
@@ -35,6 +36,7 @@ class PackagingIT {
           TIMEOUT);
     }
     assertThat(directory.resolve("k8s/components/monitoring/alerts.yaml")).exists();
+    assertThat(directory.resolve("k8s/overlays/sidecar/settings.env")).exists();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
         String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
@@ -44,6 +46,32 @@ class PackagingIT {
             .isEmpty();
       }
     }
+  }
+
+  @Test
+  void imageBuild_passesArchitecturesToJib() {
+    // A stand-in checkout, whose Maven only prints its arguments.
+    String setUp =
+        """
+        mkdir -p k8s target/quarkus-app/{lib,app,quarkus}
+        touch target/quarkus-app/quarkus-run.jar
+        cp -r "$0/k8s/image" k8s
+        ln -s "$0/src" src
+        """;
+    Command.run(
+        List.of("bash", "-ec", setUp, Path.of("").toAbsolutePath().toString()), directory, TIMEOUT);
+
+    assertThat(buildImage("")).contains("platforms=linux/amd64 jib:buildTar");
+    assertThat(buildImage("--arch arm64")).contains("platforms=linux/arm64 jib:buildTar");
+    assertThat(buildImage("--arch amd64,arm64 --push"))
+        .contains("platforms=linux/amd64,linux/arm64 jib:build\n");
+    assertThatThrownBy(() -> buildImage("--arch amd64,arm64")).hasMessageContaining("add --push");
+    assertThatThrownBy(() -> buildImage("--arch x86")).hasMessageContaining("expected amd64");
+  }
+
+  private String buildImage(String options) {
+    String script = "mvn() { echo \"$@\"; }; export -f mvn; bash k8s/image/build " + options;
+    return Command.run(List.of("bash", "-c", script), directory, TIMEOUT);
   }
 
   @Test
