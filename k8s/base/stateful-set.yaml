@@ -6,7 +6,7 @@ metadata:
 spec:
   serviceName: whence-headless
   replicas: 1
-  # Let a new pod serve traffic before replacing the next one.
+  # Let a new pod serve traffic before replacing the next one. Some Kubernetes versions ignore this with Parallel.
   minReadySeconds: 10
   revisionHistoryLimit: 5
   # Pods are independent and start in parallel. Updates still roll one pod at a time.

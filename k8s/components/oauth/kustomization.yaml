@@ -1,4 +1,4 @@
-# Allows HTTPS egress to an OIDC issuer or an OAUTHBEARER token endpoint. Needs the Kafka overlay's DNS rule.
+# Allows HTTPS egress to an OIDC issuer or an OAUTHBEARER token endpoint.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# Allows HTTPS egress to any address. Add a "to" list if the identity provider has fixed addresses.
+# Allows DNS, and HTTPS egress to any address. Add a "to" list if the identity provider has fixed addresses.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -12,4 +12,13 @@ spec:
   egress:
     - ports:
         - port: 443
+          protocol: TCP
+    - to:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: kube-system
+      ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
           protocol: TCP

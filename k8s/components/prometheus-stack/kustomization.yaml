@@ -1,5 +1,5 @@
 # For a Prometheus that selects rules and monitors by label, as kube-prometheus-stack does with its Helm release name.
-# List it after components/monitoring. The three values are examples: copy this file into your overlay and use the
+# List it after the other components. The three values are examples: copy this file into your overlay and use the
 # ruleSelector and serviceMonitorSelector labels from `kubectl get prometheus -A -o yaml`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
@@ -27,11 +27,13 @@ replacements:
   - source:
       group: monitoring.coreos.com
       kind: PrometheusRule
+      name: whence
       fieldPath: metadata.annotations.runbooks
     targets:
       - select:
           group: monitoring.coreos.com
           kind: PrometheusRule
+          name: whence
         fieldPaths:
           - spec.groups.*.rules.*.annotations.runbook_url
         options:

@@ -4,12 +4,14 @@ metadata:
   name: whence
 spec:
   serviceName: whence-peers
-  # Peers must resolve a restarted pod's new address before the next pod stops. The JVM and DNS both cache the old one.
-  minReadySeconds: 60
   template:
     spec:
       containers:
         - name: whence
+          # Peers must resolve a restarted pod's new address before the next pod stops, and the JVM and DNS each cache
+          # the old one for 30s. Rollouts and node drains wait for readiness, but not reliably for minReadySeconds.
+          readinessProbe:
+            initialDelaySeconds: 60
           env:
             - name: POD_NAMESPACE
               valueFrom:

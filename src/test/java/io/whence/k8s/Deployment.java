@@ -13,11 +13,16 @@ import java.util.concurrent.ConcurrentHashMap;
 enum Deployment {
   EMBEDDED("embedded"),
   EMBEDDED_ALL("embedded", "tls", "monitoring", "tracing", "access"),
+  EMBEDDED_OAUTH("embedded", "oauth"),
+  EMBEDDED_REGISTRY("embedded", "schema-registry"),
+  EMBEDDED_LINKERD("embedded", "linkerd"),
   KAFKA("kafka"),
   KAFKA_TLS("kafka", "tls", "oauth"),
   KAFKA_MONITORING("kafka", "monitoring"),
   KAFKA_STACK("kafka", "monitoring", "prometheus-stack"),
+  KAFKA_EXPORTER("kafka", "monitoring", "exporter-names", "prometheus-stack"),
   CLUSTER("cluster"),
+  CLUSTER_AMBIENT("cluster", "ambient"),
   CLUSTER_ALL("cluster", "tls", "monitoring", "access"),
   CLUSTER_CONSOLE("cluster", "console", "monitoring"),
   // Listing the components that the console includes is harmless.

@@ -50,7 +50,7 @@ final class EgressRules {
         address.getHost());
   }
 
-  private static boolean allowsEgress(Manifests manifests, String protocol, int port) {
+  static boolean allowsEgress(Manifests manifests, String protocol, int port) {
     return manifests
         .all(NetworkPolicy.class)
         .filter(policy -> policy.getSpec().getPolicyTypes().contains("Egress"))

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
 import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.whence.testkit.Tags;
@@ -183,6 +185,50 @@ class ManifestsTest {
   }
 
   @Test
+  void exporterRules_getReleaseLabel() {
+    assertThat(Manifests.parse(Deployment.KAFKA_EXPORTER.yaml()).all(PrometheusRule.class))
+        .hasSize(2)
+        .allSatisfy(rule -> assertThat(rule.getMetadata().getLabels()).containsKey("release"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CLUSTER", "CLUSTER_ALL", "CLUSTER_CONSOLE"})
+  void clusterRollout_outlastsDnsCachesWithoutChangingImmutablePolicy(Deployment deployment) {
+    Manifests manifests = Manifests.parse(deployment.yaml());
+    assertThat(manifests.container().getReadinessProbe().getInitialDelaySeconds()).isEqualTo(60);
+    assertThat(manifests.nodes().getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CLUSTER_AMBIENT, 15008",
+    "EMBEDDED_LINKERD, 4143",
+    "EMBEDDED_LINKERD, 8080",
+    "EMBEDDED_LINKERD, 8086",
+    "EMBEDDED_LINKERD, 8090",
+    "EMBEDDED_REGISTRY, 8081",
+    "EMBEDDED_OAUTH, 443"
+  })
+  void component_allowsEgressToItsPortAndDns(Deployment deployment, int port) {
+    Manifests manifests = Manifests.parse(deployment.yaml());
+    assertThat(EgressRules.allowsEgress(manifests, "TCP", port)).isTrue();
+    assertThat(EgressRules.allowsEgress(manifests, "UDP", 53)).isTrue();
+    assertThat(EgressRules.allowsEgress(Manifests.parse(Deployment.CLUSTER.yaml()), "TCP", port))
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CLUSTER_AMBIENT, whence-ambient, 15008", "EMBEDDED_LINKERD, whence-linkerd, 4143"})
+  void meshTunnel_admitsSameClientsAsGrpcPort(Deployment deployment, String policy, int port) {
+    Manifests manifests = Manifests.parse(deployment.yaml());
+    NetworkPolicyIngressRule tunnel = ingress(manifests, policy);
+    assertThat(tunnel.getFrom()).isEqualTo(ingress(manifests, "whence").getFrom());
+    assertThat(tunnel.getPorts())
+        .extracting(allowed -> allowed.getPort().getIntVal())
+        .containsExactly(port);
+  }
+
+  @Test
   void duplicateManifestField_isRejected() {
     String yaml = Deployment.EMBEDDED.yaml();
     assertThat(
@@ -254,6 +300,10 @@ class ManifestsTest {
       }
     }
     assertThat(used).isEqualTo(files);
+  }
+
+  private static NetworkPolicyIngressRule ingress(Manifests manifests, String policy) {
+    return manifests.named(NetworkPolicy.class, policy).orElseThrow().getSpec().getIngress().get(0);
   }
 
   private static String between(String text, String start, String end) {
