@@ -96,6 +96,7 @@ class KustomizeOverlaysIT {
     String tag = recipe.replaceFirst("(?s).*newTag: (\\S+).*", "$1");
     assertThat(manifests.container().getImage()).isEqualTo("registry.example.com/whence:" + tag);
     assertThat(Deployment.KAFKA.problems(yaml)).isEmpty();
+    assertThat(yaml).as("resources that need CRDs").doesNotContain("coreos.com", "istio.io");
   }
 
   @Test
@@ -129,6 +130,10 @@ class KustomizeOverlaysIT {
     command.add(overlay("readme", recipes(README).get(0)).toString());
     command.add(overlay("security", BASE + recipes(SECURITY).get(0)).toString());
     command.add(overlay("guide", recipes(GUIDE).get(0)).toString());
+    try (Stream<Path> components = Files.list(Path.of("k8s/components"))) {
+      List<String> all = components.sorted().map(path -> "../whence/" + path).toList();
+      command.add(overlay("components", BASE + "components: " + all).toString());
+    }
     // The script stops at the first rejection, so reaching this overlay proves the others valid.
     Path privileged = overlay("privileged", BASE + HOST_NETWORK_PATCH);
     command.add(privileged.toString());
