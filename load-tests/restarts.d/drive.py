@@ -17,7 +17,9 @@ import servers
 import verdict
 
 HERE = pathlib.Path(__file__).resolve().parent
-TOPIC, PARTITIONS, RECORDS, START_MS, STEP_MS = "orders", 100, 1000, 1709964000000, 1000
+TOPIC, PARTITIONS, RECORDS, STEP_MS = "orders", 100, 1000, 1000
+# Recent, so that retention keeps the records.
+START_MS = (int(time.time()) - 3600) * 1000
 COMMITS_PER_SECOND = 45
 COMMITTERS = 12
 CALLERS = 160

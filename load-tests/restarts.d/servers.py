@@ -100,7 +100,7 @@ class Cluster:
     def __init__(self, java, class_path, home, directory, topic):
         self.log = directory / "cluster.log"
         command = [java, "-Xmx256m", f"-Djava.io.tmpdir={directory}", f"-Dbasedir={home}", "-cp", class_path]
-        command += ["io.whence.bench.restarts.RestartsCluster", *map(str, topic)]
+        command += ["io.whence.bench.restarts.RestartsBroker", *map(str, topic)]
         with open(self.log, "wb") as output:
             self.process = subprocess.Popen(
                 command, cwd=home, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=output, text=True
