@@ -4,6 +4,7 @@
 HOME_DIR=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 readonly HOME_DIR
 readonly CLASS_PATH_GOAL=org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath
+readonly GHZ_VERSION=v0.93.0
 TOOL=load-tests/$(basename "$0")
 readonly TOOL
 
@@ -56,6 +57,14 @@ build() {
     echo "-- compiling the benchmarks" >&2
     compile_benchmarks -q
   fi
+}
+
+build_ghz() {
+  GHZ=$HOME_DIR/target/ghz/$GHZ_VERSION/ghz
+  [[ ! -x $GHZ ]] || return 0
+  type -P go >/dev/null || die 6 "go is not on the PATH; install Go to build ghz"
+  echo "-- building ghz" >&2
+  GOBIN=${GHZ%/*} go install "github.com/bojand/ghz/cmd/ghz@$GHZ_VERSION" >&2 || die 6 "ghz can't be built"
 }
 
 class_path() {

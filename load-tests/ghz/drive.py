@@ -13,6 +13,7 @@ import time
 
 import soak
 import wire
+from endpoint import NO_TOOL, Endpoint, Failure
 from server import Server
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -47,22 +48,22 @@ class Ghz:
         self.answered = collections.Counter()
 
     def start(self, port, call, data, shape):
+        return self.start_at(Endpoint(f"127.0.0.1:{port}"), call, data, shape)
+
+    def start_at(self, endpoint, call, data, shape):
         self.count += 1
         request = self.scratch / f"request-{self.count}.bin"
         request.write_bytes(data)
-        config = {
+        config = endpoint.ghz_config() | {
             "proto": str(HERE / "proto" / ("noop.proto" if ".bench." in call else "whence.proto")),
             "import-paths": [str(HERE / "proto")],
             "call": call,
-            "host": f"127.0.0.1:{port}",
-            "insecure": True,
             "binary-file": str(request),
             "concurrency": shape["concurrency"],
             "connections": shape["connections"],
             "format": "json",
             # A call that gets no answer fails, also one that is under way at the end.
             "duration-stop": "wait",
-            "timeout": "10s",
         }
         if "calls" in shape:
             config["total"] = shape["calls"]
@@ -83,7 +84,8 @@ class Ghz:
     def result(self, process):
         out, err = process.communicate()
         if process.returncode != 0:
-            raise RuntimeError(f"ghz failed: {err.decode()}{out.decode()[:500]}")
+            # The report on standard output includes the token.
+            raise Failure(NO_TOOL, f"ghz failed with exit code {process.returncode}: {err.decode()}")
         result = Result(json.loads(out))
         self.answered[process.method] += result.statuses.get("OK", 0)
         return result

@@ -1,8 +1,7 @@
 """Requests of Whence as bytes, and single calls with them. A message is a list of (number, value): an int is a
-varint, bytes and str have a length, a list is a message. curl speaks HTTP/2."""
+varint, bytes and str have a length, a list is a message."""
 
-import subprocess
-import tempfile
+from endpoint import Endpoint
 
 FOUND = 1
 
@@ -107,13 +106,4 @@ def commit(group, topic, partitions, next_offset):
 
 def call(port, method, request):
     """Calls a method once and returns its answer, as bytes. Raises if it failed."""
-    with tempfile.NamedTemporaryFile() as headers:
-        url = f"http://127.0.0.1:{port}/{method}"
-        command = ["curl", "-sS", "--max-time", "60", "--http2-prior-knowledge", "-D", headers.name]
-        command += ["-H", "content-type: application/grpc", "-H", "te: trailers", "--data-binary", "@-", url]
-        frame = b"\0" + len(request).to_bytes(4, "big") + request
-        done = subprocess.run(command, input=frame, capture_output=True, check=True)
-        said = headers.read().decode(errors="replace")
-    if len(done.stdout) < 5 or "grpc-status: 0" not in said:
-        raise RuntimeError(f"{method} failed: {said.strip()}")
-    return done.stdout[5:]
+    return Endpoint(f"127.0.0.1:{port}", timeout=60).call(method, request)
