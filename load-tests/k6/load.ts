@@ -1,12 +1,12 @@
 // Load by k6 on a running server: SERVER (default localhost:9000), SCENARIO (default single), QUICK=1 for 2 seconds.
 //   k6 run -e SCENARIO=hundred load-tests/k6/load.ts
-// The server is one of the profile bench, which has the method that does nothing. For cold-start it has just been
+// The server is one of the profile noop, which has the method that does nothing. For cold-start it has just been
 // started; for overload it has whence.limits.calls-in-flight=64.
 import { fail } from "k6";
 import { Counter } from "k6/metrics";
 import grpc from "k6/net/grpc";
 import { appended, committed, found } from "./answers.ts";
-import { SHAPES, isName, options as optionsOf } from "./scenarios.ts";
+import { SHAPES, TOPIC_CONFIG, isName, options as optionsOf } from "./scenarios.ts";
 
 const SERVER = __ENV["SERVER"] ?? "localhost:9000";
 const SCENARIO = __ENV["SCENARIO"] ?? "single";
@@ -61,6 +61,7 @@ export function setup(): void {
     source: "embedded",
     topic: TOPIC,
     partition_count: PARTITIONS,
+    config: TOPIC_CONFIG,
   });
   if (created.status === grpc.StatusOK) {
     for (let first = 0; first < RECORDS; first += RECORDS_PER_CALL) {
@@ -78,7 +79,7 @@ export function setup(): void {
     const answer = client.invoke(RESOLVE, REQUEST);
     const stored = client.invoke("whence.bench.NoOpService/Store0", answer.message);
     if (stored.status !== grpc.StatusOK) {
-      fail(`Store0: ${JSON.stringify(stored.error)}; is the server one of the profile bench?`);
+      fail(`Store0: ${JSON.stringify(stored.error)}; build the server with -Pnoop, or use remote.ts`);
     }
   }
   client.close();

@@ -40,6 +40,9 @@ export const SHAPES: Record<Name, Shape> = {
   soak: { partitions: 100, callers: 16, duration: "30m", rate: 300, p99: 40 },
 };
 
+/** The records have fixed timestamps, which the default retention would delete. */
+export const TOPIC_CONFIG = { "retention.ms": "-1" };
+
 const QUICK_SECONDS = 2;
 
 /** As in ghz's soak (calls_at_least). */
