@@ -28,6 +28,10 @@ def free_ports(count):
         return [listener.getsockname()[1] for listener in listeners]
 
 
+def environment():
+    return {key: value for key, value in os.environ.items() if not key.startswith("WHENCE_")}
+
+
 def end(process):
     """Ends what still runs."""
     if process.poll() is None:
@@ -48,12 +52,11 @@ class Server:
         self.process = None
 
     def start(self):
-        environment = {key: value for key, value in os.environ.items() if not key.startswith("WHENCE_")}
         with open(self.log, "ab") as output:
             self.process = subprocess.Popen(
                 list(map(str, self.command)),
                 cwd=self.directory,
-                env=environment,
+                env=environment(),
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=output,
