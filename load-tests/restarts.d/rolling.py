@@ -1,6 +1,7 @@
 # mypy: allow-untyped-calls
 """Restarts each node of a three-node cluster while ghz sends 100-partition lookups through HAProxy. Exits with 1 if a
-call or a partition fails, or if the nodes' metrics do not account for every result. Logs are in target/rolling-logs."""
+call or a partition fails, a node logs an error, or the nodes' metrics do not account for every result.
+Logs are in target/rolling-logs."""
 
 import argparse
 import collections
