@@ -55,6 +55,9 @@ function invoke(method: string, request: object): unknown {
   if (!connected) client.connect(server.address, server.connect);
   connected = true;
   const response = client.invoke(method, request, server.invoke);
-  if (response.status !== grpc.StatusOK) throw new Error(`${method}: ${JSON.stringify(response.error)}`);
+  if (response.status !== grpc.StatusOK) {
+    // Some versions of k6 leave the error empty if they cannot decode its details.
+    throw new Error(`${method}: status ${response.status} ${JSON.stringify(response.error)}`);
+  }
   return response.message;
 }

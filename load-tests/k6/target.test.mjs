@@ -64,6 +64,14 @@ test("any TLS setting enables TLS, and a token file takes precedence", () => {
   assert.deepEqual(of({ WHENCE_TOKEN: "a", TOKEN_FILE: "b" }).invoke.metadata, { authorization: "Bearer b-text" });
 });
 
+test("an unrelated SERVER variable does not redirect the token", () => {
+  assert.equal(connection({ ...ENV, SERVER: "localhost:1" }, String).address, ENV.WHENCE_SERVER);
+});
+
+test("a hung call times out before k6 discards it", () => {
+  assert.equal(options({ TIMEOUT: "1m" }).scenarios.lookup.gracefulStop, "121000ms");
+});
+
 test("the rate and p99 become thresholds", () => {
   assert.deepEqual(options({ RATE: "100", DURATION: "1m", MAX_P99: "20ms" }).thresholds, {
     whence_failed: ["count==0"],

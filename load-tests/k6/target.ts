@@ -34,6 +34,7 @@ const GROUPS = "whence.v1.GroupOffsetsService/";
 const SCRATCH = "load-test";
 const COMMIT_PARTITIONS = 10;
 const MIN_SHARE_OF_RATE = 0.9;
+const DEFAULT_TIMEOUT_MS = 30_000;
 const UNIT_MS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 function span(env: Environment, name: string): number | undefined {
@@ -57,7 +58,7 @@ export function connection(
   env: Environment,
   read: (path: string) => string,
 ): { address: string; connect: object; invoke: object } {
-  const address = env["SERVER"] || env["WHENCE_SERVER"];
+  const address = env["WHENCE_SERVER"];
   if (!address || !env["TOPIC"]) throw new Error("set WHENCE_SERVER to HOST:PORT, and TOPIC");
   const tls: Record<string, string> = {};
   for (const [key, suffix] of Object.entries({ cacerts: "CA", cert: "CERT", key: "KEY" })) {
@@ -70,7 +71,7 @@ export function connection(
   const authority = env["WHENCE_TLS_SERVER_NAME"];
   const plaintext = enabled === "false" && !authority && Object.keys(tls).length === 0;
   const token = (env["TOKEN_FILE"] ? read(env["TOKEN_FILE"]) : env["WHENCE_TOKEN"])?.trim().replace(/^Bearer +/i, "");
-  const timeout = `${span(env, "TIMEOUT") ?? 30_000}ms`;
+  const timeout = `${span(env, "TIMEOUT") ?? DEFAULT_TIMEOUT_MS}ms`;
   return {
     address,
     connect: { plaintext, tls, timeout, ...(authority ? { authority } : {}) },
@@ -85,10 +86,12 @@ export function options(env: Environment): Options {
   const rate = positive(env, "RATE");
   const p99 = span(env, "MAX_P99");
   const minCalls = Math.max(1, Math.floor((MIN_SHARE_OF_RATE * (rate ?? 0) * durationMs) / 1000));
+  // k6 discards iterations that outlast this, so it covers the timeouts of a connection and a call.
+  const gracefulStop = `${2 * (span(env, "TIMEOUT") ?? DEFAULT_TIMEOUT_MS) + 1000}ms`;
   const scenarios: Options["scenarios"] = {};
   const thresholds: Options["thresholds"] = { whence_failed: ["count==0"] };
   (env["SCRATCH_GROUP"] ? ["lookup", "commit"] : ["lookup"]).forEach((exec, index) => {
-    const timing = { exec, duration: `${durationMs}ms`, startTime: `${index * durationMs}ms` };
+    const timing = { exec, gracefulStop, duration: `${durationMs}ms`, startTime: `${index * durationMs}ms` };
     scenarios[exec] = rate
       ? { ...timing, executor: "constant-arrival-rate", rate, preAllocatedVUs: vus }
       : { ...timing, executor: "constant-vus", vus };
