@@ -62,6 +62,8 @@ class Ghz:
             "concurrency": shape["concurrency"],
             "connections": shape["connections"],
             "format": "json",
+            # Newer versions of ghz would register their template functions again for every call.
+            "disable-template-functions": True,
             # A call that gets no answer fails, also one that is under way at the end.
             "duration-stop": "wait",
         }
