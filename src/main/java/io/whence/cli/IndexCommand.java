@@ -89,8 +89,8 @@ final class IndexCommand {
         if (!description.hasIndex()) {
           throw new BadInputException(
               "--source",
-              "this source does not index on demand, or the server is too old; use a server whose"
-                  + " Kafka source has start=on-demand");
+              "this source does not index on demand, or the server is too old; use --server with a"
+                  + " Whence server whose Kafka source has start=on-demand");
         }
         if (dryRun && output.json()) {
           output.printJson(description.getIndex());

@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import io.grpc.stub.ServerCalls;
 import io.whence.service.encoding.EncodedMessage;
 import java.io.ByteArrayInputStream;
@@ -50,10 +51,10 @@ final class EncodedResponses {
     return this;
   }
 
-  ServerServiceDefinition build() {
+  /** Reflection describes the service with the given schema. */
+  ServerServiceDefinition build(ProtoFileDescriptorSupplier schema) {
     ServiceDescriptor.Builder descriptor =
-        ServiceDescriptor.newBuilder(original.getName())
-            .setSchemaDescriptor(original.getSchemaDescriptor());
+        ServiceDescriptor.newBuilder(original.getName()).setSchemaDescriptor(schema);
     methods.values().forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
     ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
     methods.values().forEach(service::addMethod);

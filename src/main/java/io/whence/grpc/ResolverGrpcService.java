@@ -7,6 +7,7 @@ import io.whence.service.Operations;
 import io.whence.service.call.Dispatcher;
 import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveOffsetResponse;
+import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolverServiceGrpc;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
@@ -40,7 +41,7 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
             (request, observer) ->
                 UnaryCall.run(dispatcher, operations.resolveWindow, request, observer))
         .bidiStreaming(ResolverServiceGrpc.getStreamResolveTimestampMethod(), streams::begin)
-        .build();
+        .build(new ErrorDetailsSchema(ResolveTimestampRequest.getDescriptor().getFile()));
   }
 
   @Override

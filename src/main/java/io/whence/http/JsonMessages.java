@@ -18,7 +18,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -117,6 +116,8 @@ final class JsonMessages {
       }
     } else if (token == JsonToken.START_OBJECT && field.getType() == FieldDescriptor.Type.MESSAGE) {
       checkObject(field.getMessageType(), depth + 1);
+    } else if (token != JsonToken.VALUE_NULL && needsObject(field)) {
+      throw invalid(field.getJsonName() + " needs an object" + validFields(field.getMessageType()));
     } else if (token.isStructStart() || !isValidScalar(field)) {
       throw invalid(
           field.getJsonName()
@@ -139,8 +140,19 @@ final class JsonMessages {
         return field;
       }
     }
-    List<String> valid = type.getFields().stream().map(FieldDescriptor::getJsonName).toList();
-    throw invalid(type.getName() + " has no field '" + name + "'; its fields are " + valid);
+    throw invalid(type.getName() + " has no field '" + name + "'" + validFields(type));
+  }
+
+  private static String validFields(Descriptor type) {
+    return "; its fields are "
+        + type.getFields().stream().map(FieldDescriptor::getJsonName).toList();
+  }
+
+  /** Durations and timestamps are strings in JSON, and a map has no fixed fields. */
+  private static boolean needsObject(FieldDescriptor field) {
+    return field.getType() == FieldDescriptor.Type.MESSAGE
+        && !field.isMapField()
+        && field.getMessageType().getFullName().startsWith("whence.");
   }
 
   private static WhenceException invalid(String problem) {

@@ -129,7 +129,7 @@ public final class ServeOptions {
   @Option(
       names = "--http-port",
       paramLabel = "N",
-      description = "HTTP port for health checks and metrics. Default: 8080.")
+      description = "HTTP port for the console, API, health and metrics. Default: 8080.")
   void httpPort(String value) {
     setPort("--http-port", "whence.http.port", value);
   }

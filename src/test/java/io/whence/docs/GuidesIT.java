@@ -91,6 +91,8 @@ class GuidesIT {
     }
     List<GuideStep> steps = new ArrayList<>(steps("call-the-api.md"));
     steps.add(0, new GuideStep("", "cp -R ~/opt/whence*/proto .", ""));
+    String invalid = "grpcurl -plaintext localhost:9000 whence.v1.GroupOffsetsService/CommitOffset";
+    steps.add(new GuideStep("exit 67", invalid, "\"reason\": \"INVALID_ARGUMENT\"…"));
     steps.addAll(steps("../http-api.md"));
 
     run(directory, steps);

@@ -52,6 +52,12 @@ class JsonMessagesTest {
   }
 
   @Test
+  void unknownFieldOrScalarForMessage_listsTheValidFields() {
+    assertRejected("{'entries':[{'offset':1}]}", "no field 'offset'; its fields are [group, topic");
+    assertRejected("{'entries':['orders']}", "entries needs an object; its fields are [group, ");
+  }
+
+  @Test
   void nonUtf8Body_isRejected() {
     byte[] latin1 = "{\"group\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> JsonMessages.parse(latin1, CommitOffsetRequest.getDefaultInstance()))

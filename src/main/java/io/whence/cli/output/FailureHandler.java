@@ -41,7 +41,7 @@ public final class FailureHandler
     String message = String.valueOf(e.getMessage()).replaceFirst("^Error: ", "");
     CommandLine command = e.getCommandLine();
     if (command.getParent() != null && !command.getSubcommands().isEmpty()) {
-      return "'%s' must be followed by a subcommand: %s"
+      return "'%s' must be followed by a subcommand: %s; put options after it"
           .formatted(
               command.getCommandName(), String.join(" or ", command.getSubcommands().keySet()));
     }
