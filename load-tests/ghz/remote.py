@@ -182,8 +182,10 @@ def read_token(file: pathlib.Path | None) -> str:
             raise Failure(INVALID, "--token-file: cannot read the file; check its path and permissions") from None
         text = data.decode("utf-16" if data.startswith((b"\xff", b"\xfe")) else "utf-8-sig", errors="replace")
     token = re.sub(r"(?i)^Bearer +", "", text.strip())
+    if file and not token:
+        raise Failure(INVALID, "--token-file: the file is empty")
     # ghz would evaluate {{ as a template, and quote it in errors.
-    if (file or token) and (not re.fullmatch(r"[!-~]+", token) or "{{" in token):
+    if token and (not re.fullmatch(r"[!-~]+", token) or "{{" in token):
         raise Failure(INVALID, "expected one token of printable ASCII, without spaces or {{")
     return token
 
@@ -209,7 +211,7 @@ def plan(topic: Topic, options: argparse.Namespace) -> list[Workload]:
     length = datetime.timedelta(seconds=len(times) // 1000)
     print(f"-- {topic.name}: {len(partitions)} partitions, times {times[0]} to {times[-1]} ({length})", file=sys.stderr)
     if "broker" in workloads[0].check(topic.endpoint.call(workloads[0].method, workloads[0].requests[0])):
-        print("-- lookups outside the index put their load on the Kafka brokers", file=sys.stderr)
+        print("-- lookups outside the index download from Kafka; see 'whence index start'", file=sys.stderr)
     return workloads
 
 
