@@ -161,6 +161,10 @@ final class PartitionProgress {
     }
   }
 
+  boolean isSkipped() {
+    return skipped != null;
+  }
+
   @Nullable Commit lastCommit() {
     return commits == null ? null : skipped == null ? commits.latest() : skipped;
   }

@@ -123,6 +123,10 @@ final class TopicProgress {
         arrivals += progress.arrivals();
       }
     }
+    // Skipped partitions enter and leave the sum, so every partition's arrivals add to its noise.
+    if (partitions.stream().anyMatch(PartitionProgress::isSkipped)) {
+      arrivals = partitions.stream().mapToLong(PartitionProgress::arrivals).sum();
+    }
     Commit sum = Commit.sum(lagging, nowMs);
     if (total == null) {
       total = new CommitSeries(sum, toleratedMs());
