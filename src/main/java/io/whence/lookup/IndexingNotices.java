@@ -5,6 +5,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.remote.RemoteSearch;
 import io.whence.source.BrokerWait;
+import io.whence.source.ExpectedDownload;
 import io.whence.source.Indexing;
 import io.whence.source.OnDemandIndex;
 import io.whence.text.ByteSizes;
@@ -16,8 +17,7 @@ final class IndexingNotices {
   private final Map<String, TopicPartition> failedByTopic = new HashMap<>();
   private final Map<String, Download> downloads = new HashMap<>();
 
-  /** A started download. Its size is 0 if it is unknown. */
-  private record Download(long bytes, boolean exceedsLimit) {}
+  private record Download(ExpectedDownload size, boolean exceedsLimit) {}
 
   void onFailure(TopicPartition partition, WhenceException failure) {
     if (RemoteSearch.isIncomplete(failure)) {
@@ -38,8 +38,8 @@ final class IndexingNotices {
         OnDemandIndex index = indexing.onDemandIndex().orElseThrow();
         done =
             done.chain(() -> index.estimate(topic, Math.max(0, fromMs), Map.of(), wait))
-                .map(size -> size.map(known -> known.bytes()).orElse(0L))
-                .invoke(bytes -> add(topic, bytes, index.state(topic)))
+                .map(size -> size.orElse(ExpectedDownload.UNKNOWN))
+                .invoke(size -> add(topic, size, index.state(topic)))
                 .onFailure(WhenceException.class)
                 .recoverWithNull();
       }
@@ -47,8 +47,17 @@ final class IndexingNotices {
     return done;
   }
 
-  private void add(String topic, long bytes, OnDemandIndex.State index) {
-    downloads.put(topic, new Download(bytes, !index.pinned() && bytes > index.maxBackfillBytes()));
+  private void add(String topic, ExpectedDownload size, OnDemandIndex.State index) {
+    boolean exceedsLimit = !index.pinned() && size.bytes() > index.maxBackfillBytes();
+    downloads.put(topic, new Download(size, exceedsLimit));
+  }
+
+  static String describe(ExpectedDownload size) {
+    boolean isKnown = size.partitionsOfUnknownSize() == 0;
+    if (size.bytes() == 0) {
+      return isKnown ? "nothing" : "an unknown amount";
+    }
+    return (isKnown ? "about " : "at least ") + ByteSizes.format(size.bytes());
   }
 
   WhenceException addTo(WhenceException failure) {
@@ -58,16 +67,14 @@ final class IndexingNotices {
     }
     Map<String, String> metadata = new HashMap<>(failure.metadata());
     metadata.put("indexing", "true");
-    if (download.bytes > 0) {
-      metadata.put("index_bytes", Long.toString(download.bytes));
+    if (download.size.partitionsOfUnknownSize() == 0) {
+      metadata.put("index_bytes", Long.toString(download.size.bytes()));
     }
     String message =
         "%s, so indexing has started (%s to download)%s. Retry when it has finished, raise the scan budget, or allow a bounded result"
             .formatted(
                 failure.getMessage().split("[;.] ", 2)[0],
-                download.bytes > 0
-                    ? "about " + ByteSizes.format(download.bytes)
-                    : "an unknown amount",
+                describe(download.size),
                 download.exceedsLimit
                     ? ", but needs 'whence index start' to exceed max-backfill"
                     : "");

@@ -275,10 +275,17 @@ class OnDemandIndexIT {
     assertThat(node.process().log()).contains("\"start-index\"", "\"drop-index\"");
 
     String window =
-        "queries {topic: 'large' from {epoch_ms: %d} to {epoch_ms: %d}} scan {max_bytes: 0}";
-    assertThat(topic.call("ResolveWindow", window.formatted(timeOf(10), timeOf(20))))
-        .contains("indexing has started", "to exceed max-backfill");
+        "queries {topic: '%s' from {epoch_ms: %d} to {epoch_ms: %d}} scan {max_bytes: 0}";
+    // The dropped index's files may be reopened before or after the download is estimated.
+    assertThat(topic.call("ResolveWindow", window.formatted("large", timeOf(10), timeOf(20))))
+        .contains("indexing has started", "index_bytes")
+        .containsAnyOf("(nothing to download). Retry", "to exceed max-backfill");
     assertThat(topic.cli("index", "drop", "large")).contains("exit 0");
+
+    TopicCalls fresh = topic("capped", "fresh", 1, 6_000);
+    assertThat(fresh.call("ResolveWindow", window.formatted("fresh", timeOf(10), timeOf(20))))
+        .contains("indexing has started", "to exceed max-backfill");
+    assertThat(fresh.cli("index", "drop", "fresh")).contains("exit 0");
   }
 
   @Test
