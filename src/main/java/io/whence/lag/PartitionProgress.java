@@ -68,11 +68,8 @@ final class PartitionProgress {
       commits.addArrivals(arrivals, gapMs);
     }
     boolean moved = sample.committed != latest.committed;
-    // Records that expire unread are still waiting.
     boolean isBehind =
-        sample.committed < 0
-            ? (behind && !moved) || arrivals > 0
-            : sample.behind || (behind && sample.belowStart && !moved);
+        sample.committed < 0 ? (behind && !moved) || arrivals > 0 : hasUnread(sample);
     if (moved || !isBehind) {
       addCommit(sample, gapMs, moved);
     }
@@ -85,6 +82,11 @@ final class PartitionProgress {
     skipped = topic.hasFinishedBacklog(sample.timeMs) ? null : skipped;
     behind = isBehind;
     latest = sample;
+  }
+
+  /** Records that expire unread count until the next commit. */
+  private boolean hasUnread(Sample sample) {
+    return sample.behind || (behind && sample.belowStart && sample.committed == latest.committed);
   }
 
   private void addCommit(Sample sample, long gapMs, boolean moved) {
@@ -191,7 +193,7 @@ final class PartitionProgress {
       forecast =
           forecast.keepsUp() && topic.isLate(idleMs(), intervalMs) ? LagForecast.UNKNOWN : forecast;
     }
-    return sample.behind || (behind && sample.belowStart) || forecast.keepsUp()
+    return hasUnread(sample) || forecast.keepsUp()
         ? forecast
         : LagForecast.of(LagTrend.UNKNOWN, 0, 0);
   }

@@ -133,6 +133,9 @@ class PeerRoutingTest {
     long time = Math.max(0, Math.min(record.timestampMs(), 1L << 50)) + random.nextInt(2);
     checkViews(log.oracle(), isolation, time, record.offset());
     checkOpenTransaction(log.oracle(), new TimeWindow(time, time + 50));
+    // A forecast depends on a node's earlier samples, so every node must take the same ones.
+    String lag = "source: 'a' queries {group: 'g'} isolation_level: ISOLATION_LEVEL_" + isolation;
+    cluster.nodes.forEach(node -> assertSameAsStandalone(node, "GetGroupLag", lag));
     return compareAll(entry, isolation, time, record.offset())
         + compareAll(
             cluster.node(random.nextInt(3)),

@@ -399,6 +399,18 @@ class LagForecasterTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 0, false", "30000, 0, false", "0, 50, true", "30000, 50, true"})
+  void expiredRecords_countAsUnreadUntilTheNextCommit(long afterMs, long offset, boolean caughtUp) {
+    script(100, 0, 0);
+    sample("g");
+    advance(afterMs);
+    var emptyLog = new LogBounds(100, 100);
+    var lag = new PartitionLag(LagStatus.BELOW_START, offset, emptyLog, UnreadRecords.NONE, nowMs);
+
+    assertThat(add("g", lag).keepsUp()).isEqualTo(caughtUp);
+  }
+
   private static LagForecast forecast(LagTrend trend, long catchUpMs) {
     OptionalLong catchUp = catchUpMs < 0 ? OptionalLong.empty() : OptionalLong.of(catchUpMs);
     return new LagForecast(trend, OptionalLong.empty(), catchUp, OptionalLong.empty());
