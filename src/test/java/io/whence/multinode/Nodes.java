@@ -93,7 +93,8 @@ public final class Nodes implements AutoCloseable {
           Files.createDirectories(
               Path.of(System.getProperty("basedir", "."), "target/cluster-logs"));
       for (Node node : nodes) {
-        Files.writeString(logs.resolve(node + ".log"), node.output());
+        // Other clusters of the same test run use the same node IDs.
+        Files.writeString(logs.resolve(node + "-" + node.port() + ".log"), node.output());
       }
     } finally {
       nodes.forEach(Node::close);
