@@ -4,6 +4,7 @@ import io.smallrye.mutiny.Uni;
 import io.whence.kafka.Retries;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.protocol.logend.LogEndBatch;
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
@@ -46,21 +47,38 @@ final class Confirmations {
   Uni<Map<TopicPartition, WhenceException>> confirm(
       Collection<TopicPartition> partitions, BrokerWait wait) {
     AtomicReference<@Nullable CatchUp> lastAttempt = new AtomicReference<>();
-    return retries.run(
-        partitions,
-        wait.cancellation(),
-        wait::backOff,
-        (remaining, timeout) -> {
-          CatchUp previous = lastAttempt.get();
-          CatchUp catchUp =
-              previous == null
-                  ? new CatchUp(logEnds, leaders, timeout, wait)
-                  : previous.retry(timeout);
-          lastAttempt.set(catchUp);
-          PartitionsByTopic.of(remaining)
-              .forEachTopic((topic, numbers) -> add(catchUp, topic, numbers));
-          return catchUp.confirm();
-        });
+    Consumer<Map<TopicPartition, WhenceException>> allowFallbacks =
+        failures -> failures.replaceAll(this::allowFallbackIfReleased);
+    return retries
+        .run(
+            partitions,
+            wait.cancellation(),
+            wait::backOff,
+            (remaining, timeout) -> {
+              CatchUp previous = lastAttempt.get();
+              CatchUp catchUp =
+                  previous == null
+                      ? new CatchUp(logEnds, leaders, timeout, wait)
+                      : previous.retry(timeout);
+              lastAttempt.set(catchUp);
+              PartitionsByTopic.of(remaining)
+                  .forEachTopic((topic, numbers) -> add(catchUp, topic, numbers));
+              return catchUp.confirm().invoke(allowFallbacks);
+            })
+        // A replica can also be released between an attempt and the decision to repeat it.
+        .invoke(allowFallbacks);
+  }
+
+  /** A released replica's check is not repeated, so a peer or broker must serve the lookup. */
+  private WhenceException allowFallbackIfReleased(
+      TopicPartition partition, WhenceException failure) {
+    int number = partition.partition();
+    return topics
+        .find(partition.topic())
+        .filter(topic -> failure.reason() == ErrorReason.LEADER_UNAVAILABLE)
+        .filter(topic -> number < topic.count() && !topic.hasReplica(number))
+        .map(topic -> topic.notIndexedError(number))
+        .orElse(failure);
   }
 
   private void add(CatchUp catchUp, String topic, int[] partitions) {

@@ -66,6 +66,7 @@ final class ReleasedReplicas {
     FirstFailure failures = new FirstFailure();
     for (FollowedPartition replica : toClose) {
       remove(replica);
+      replica.endWaits();
       follower.unfollow(replica);
       failures.run(replica.log()::abandon);
     }

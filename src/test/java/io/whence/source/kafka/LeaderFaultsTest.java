@@ -3,6 +3,7 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.cluster.Role;
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.ScriptedBroker;
@@ -14,6 +15,7 @@ import io.whence.kafka.protocol.fetch.ScriptedFetcher;
 import io.whence.kafka.protocol.logend.LogEndBatch;
 import io.whence.log.file.LogEvents;
 import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -152,6 +154,41 @@ class LeaderFaultsTest {
 
     assertThat(confirmation).isDone();
     assertThat(confirmation.join().get(NAME)).hasMessageContaining("broker 1 at 127.0.0.1:9001");
+  }
+
+  @Test
+  void replicaMovesAwayDuringAnElection_confirmationAllowsAFallback() {
+    crashLeader();
+    var confirmation = confirm(PATIENT, Cancellation.NONE);
+
+    topics.assign((topic, partition) -> Role.NONE, () -> false);
+
+    assertThat(confirmation.join().get(NAME).reason()).isEqualTo(ErrorReason.NOT_FOLLOWED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void releasedReplicaCloses_confirmationAllowsAFallbackWithoutWaiting(boolean awaitsFetch)
+      throws Exception {
+    topics.assign((topic, partition) -> Role.NONE, () -> false);
+    List<LogEndBatch> requests = new CopyOnWriteArrayList<>();
+    var confirmation =
+        new Confirmations(topics, requests::addAll, leaders, PATIENT)
+            .confirm(List.of(NAME), BrokerWaits.inline(Cancellation.NONE))
+            .subscribeAsCompletionStage();
+    Runnable respond = () -> requests.get(0).complete(0, log.endOffset() + 1, -1);
+    if (awaitsFetch) {
+      respond.run();
+    }
+    assertThat(confirmation).isNotDone();
+
+    assertThat(topics.closeReleased(Duration.ZERO)).isTrue();
+    if (!awaitsFetch) {
+      respond.run();
+    }
+
+    assertThat(confirmation).isDone();
+    assertThat(confirmation.join().get(NAME).reason()).isEqualTo(ErrorReason.NOT_FOLLOWED);
   }
 
   @Test

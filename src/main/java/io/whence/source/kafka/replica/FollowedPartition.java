@@ -69,6 +69,7 @@ public final class FollowedPartition implements PartitionFeed {
   /** When the broker last throttled a fetch, or the replica was opened. */
   private volatile long throttledNanos = System.nanoTime();
 
+  private volatile boolean closing;
   private volatile long awaitedOffset = -1;
   private volatile Runnable fetcherWakeup = () -> {};
   private volatile Runnable unsettle = () -> {};
@@ -476,8 +477,14 @@ public final class FollowedPartition implements PartitionFeed {
     return reached;
   }
 
+  /** Completes all present and future waits, because the replica is about to stop fetching. */
+  public void endWaits() {
+    closing = true;
+    awaitedEnds.forEach(this::completeIfReached);
+  }
+
   private void completeIfReached(CompletableFuture<Void> reached, LeaderOffset end) {
-    if (state.hasReached(end.offset(), end.leaderEpoch())) {
+    if (closing || state.hasReached(end.offset(), end.leaderEpoch())) {
       reached.complete(null);
     }
   }
