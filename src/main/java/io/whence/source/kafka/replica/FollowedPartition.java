@@ -464,8 +464,9 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * Returns a future that completes when the log reaches the given end offset. To stop waiting, the
-   * caller completes the future itself.
+   * Returns a future that completes when the log reaches the given end offset or {@link #endWaits}
+   * is called, so the caller must check the offset again. To stop waiting, the caller completes the
+   * future itself.
    */
   CompletableFuture<Void> whenReached(LeaderOffset end) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
