@@ -63,13 +63,37 @@ public final class BlockCursor {
     return isVisible() || moveToNext();
   }
 
-  /** Moves to the last block that may contain visible records. */
-  public boolean moveToEnd() {
-    segment = Math.min(firstSegmentEndingAfter(bounds.endOffset() - 1), log.segmentCount() - 1);
+  /**
+   * Like {@link #moveToOffset}, but skips the segments whose records are all older than a
+   * timestamp, without loading their block indexes.
+   */
+  public boolean moveToOffset(long offset, long minTimestampMs) {
+    TimelineSearch summaries = log.timelines(IsolationLevel.READ_UNCOMMITTED);
+    if (summaries == null) {
+      return moveToOffset(offset);
+    }
+    int first = summaries.firstSegmentAtOrAfter(minTimestampMs);
+    return first < summaries.segmentCount()
+        && moveToOffset(Math.max(offset, summaries.baseOffset(first)));
+  }
+
+  /**
+   * Moves to the last block that may contain visible records. Skips the segments whose records are
+   * all newer than a timestamp, without loading their block indexes.
+   */
+  public boolean moveToEnd(long maxTimestampMs) {
+    TimelineSearch summaries = log.timelines(IsolationLevel.READ_UNCOMMITTED);
+    long lastOffset = bounds.endOffset() - 1;
+    if (summaries != null) {
+      int last = summaries.lastSegmentAtOrBefore(maxTimestampMs);
+      if (last < 0) {
+        return false;
+      }
+      lastOffset = Math.min(lastOffset, summaries.nextOffset(last) - 1);
+    }
+    segment = Math.min(firstSegmentEndingAfter(lastOffset), log.segmentCount() - 1);
     block =
-        segment < 0
-            ? BlockIndex.NO_BLOCK
-            : blocks().floorBlock(bounds.endOffset() - 1 - index().baseOffset());
+        segment < 0 ? BlockIndex.NO_BLOCK : blocks().floorBlock(lastOffset - index().baseOffset());
     return isVisible() || moveToPrevious();
   }
 

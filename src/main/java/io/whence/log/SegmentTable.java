@@ -1,5 +1,6 @@
 package io.whence.log;
 
+import io.whence.log.index.TimelineSlot;
 import io.whence.log.index.TimestampHealth;
 import java.util.List;
 
@@ -12,6 +13,9 @@ public final class SegmentTable {
   static final SegmentTable EMPTY = new SegmentTable(List.of());
 
   private final SegmentView[] segments;
+
+  /** The segments' slots, which save a lookup one CPU cache miss. */
+  private final TimelineSlot[] slots;
 
   /**
    * For each segment, the maximum timestamp across that segment and all earlier segments. The first
@@ -29,6 +33,7 @@ public final class SegmentTable {
 
   public SegmentTable(List<SegmentView> segments) {
     this.segments = segments.toArray(SegmentView[]::new);
+    this.slots = segments.stream().map(SegmentView::slot).toArray(TimelineSlot[]::new);
     this.maxMsUpTo = new long[this.segments.length];
     this.minMsFrom = new long[this.segments.length];
     long maxMs = Long.MIN_VALUE;
@@ -78,6 +83,10 @@ public final class SegmentTable {
 
   SegmentView segment(int i) {
     return segments[i];
+  }
+
+  TimelineSlot slot(int i) {
+    return slots[i];
   }
 
   /**

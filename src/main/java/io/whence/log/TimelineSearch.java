@@ -122,7 +122,7 @@ public final class TimelineSearch {
   }
 
   private TimelineSlot slot(int i) {
-    return lastSlot != null && i == lastIndex ? lastSlot : sealed.segment(i).slot();
+    return lastSlot != null && i == lastIndex ? lastSlot : sealed.slot(i);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.whence.resolve;
 import io.whence.log.BlockCursor;
 import io.whence.log.LogSnapshot;
 import io.whence.log.RecordVisitor;
+import io.whence.log.TimelineSearch;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -82,7 +83,7 @@ final class IndexSearch implements RecordSearch {
 
   @Override
   public Optional<RecordStamp> firstAtOrAfter(long startOffset, long timestampMs) {
-    boolean hasBlock = blocks.moveToOffset(startOffset);
+    boolean hasBlock = blocks.moveToOffset(startOffset, timestampMs);
     while (hasBlock && blocks.seekForward(timestampMs)) {
       Optional<RecordStamp> hit =
           RecordFinder.first(
@@ -97,7 +98,7 @@ final class IndexSearch implements RecordSearch {
 
   @Override
   public Optional<RecordStamp> lastAtOrBefore(long timestampMs) {
-    boolean hasBlock = blocks.moveToEnd();
+    boolean hasBlock = blocks.moveToEnd(timestampMs);
     while (hasBlock && blocks.seekBackward(timestampMs)) {
       Optional<RecordStamp> hit =
           RecordFinder.last(blocks, (offset, recordMs) -> recordMs >= 0 && recordMs <= timestampMs);
@@ -147,7 +148,7 @@ final class IndexSearch implements RecordSearch {
 
   @Override
   public Optional<RecordStamp> firstIn(TimeWindow window) {
-    boolean hasBlock = blocks.moveToStart();
+    boolean hasBlock = blocks.moveToOffset(0, window.fromMs());
     while (hasBlock && blocks.seekForward(window)) {
       Optional<RecordStamp> hit =
           RecordFinder.first(blocks, (offset, recordMs) -> window.contains(recordMs));
@@ -161,7 +162,7 @@ final class IndexSearch implements RecordSearch {
 
   @Override
   public Optional<RecordStamp> lastIn(TimeWindow window) {
-    boolean hasBlock = blocks.moveToEnd();
+    boolean hasBlock = blocks.moveToEnd(window.toMs());
     while (hasBlock && blocks.seekBackward(window)) {
       Optional<RecordStamp> hit =
           RecordFinder.last(blocks, (offset, recordMs) -> window.contains(recordMs));
@@ -177,7 +178,7 @@ final class IndexSearch implements RecordSearch {
   public Optional<RecordStamp> firstWithMaxTimestamp() {
     long thresholdMs = Math.max(maxTimestampOfVisibleBlocks(), 0) - 1;
     Optional<RecordStamp> best = Optional.empty();
-    boolean hasBlock = blocks.moveToStart();
+    boolean hasBlock = blocks.moveToOffset(0, thresholdMs);
     while (hasBlock && blocks.seekForward(thresholdMs)) {
       if (blocks.maxMs() > thresholdMs) {
         MaxTimestampFinder finder = new MaxTimestampFinder(thresholdMs);
@@ -222,17 +223,29 @@ final class IndexSearch implements RecordSearch {
   }
 
   /**
-   * Returns the largest timestamp among the fully visible blocks, or a negative value if there is
-   * none.
+   * Returns the largest timestamp among the fully visible segments and blocks, or a negative value
+   * if there is none.
    */
   private long maxTimestampOfVisibleBlocks() {
-    long maxTimestampMs = -1;
-    boolean hasBlock = blocks.moveToStart();
+    long maxTimestampMs = maxTimestampOfVisibleSegments();
+    boolean hasBlock = blocks.moveToOffset(0, maxTimestampMs);
     while (hasBlock && maxTimestampMs < Long.MAX_VALUE && blocks.seekForward(maxTimestampMs + 1)) {
       if (blocks.isWhollyVisible()) {
         maxTimestampMs = blocks.maxMs();
       }
       hasBlock = blocks.moveToNext();
+    }
+    return maxTimestampMs;
+  }
+
+  private long maxTimestampOfVisibleSegments() {
+    TimelineSearch summaries = log.timelines(isolation);
+    long startOffset = Math.max(bounds.logStartOffset(), log.firstOffset());
+    long maxTimestampMs = -1;
+    for (int i = 0; summaries != null && i < summaries.segmentCount(); i++) {
+      if (summaries.baseOffset(i) >= startOffset && summaries.nextOffset(i) <= bounds.endOffset()) {
+        maxTimestampMs = Math.max(maxTimestampMs, summaries.timestamps(i).maxMs());
+      }
     }
     return maxTimestampMs;
   }
