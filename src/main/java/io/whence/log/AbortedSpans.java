@@ -3,6 +3,7 @@ package io.whence.log;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The offset ranges (<i>spans</i>) of a log's aborted transactions. Each span extends from a
@@ -14,7 +15,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class AbortedSpans {
   private static final int INITIAL_CAPACITY = 4;
 
+  /** The memory of a producer's map entry and array headers. */
+  private static final int PRODUCER_BYTES = 128;
+
   private final ConcurrentHashMap<Long, ProducerSpans> byProducer = new ConcurrentHashMap<>();
+  private final AtomicLong sizeInBytes = new AtomicLong();
 
   /**
    * The spans of one producer's aborted transactions, in offset order. Array elements at {@code
@@ -30,6 +35,10 @@ final class AbortedSpans {
       newStartOffsets[count] = startOffset;
       newMarkerOffsets[count] = markerOffset;
       return new ProducerSpans(newStartOffsets, newMarkerOffsets, count + 1);
+    }
+
+    long sizeInBytes() {
+      return count == 0 ? 0 : PRODUCER_BYTES + 2L * Long.BYTES * startOffsets.length;
     }
 
     /**
@@ -64,7 +73,25 @@ final class AbortedSpans {
   void add(long producerId, long startOffset, long markerOffset) {
     ProducerSpans previous =
         byProducer.getOrDefault(producerId, new ProducerSpans(new long[0], new long[0], 0));
-    byProducer.put(producerId, previous.withSpan(startOffset, markerOffset));
+    ProducerSpans updated = previous.withSpan(startOffset, markerOffset);
+    byProducer.put(producerId, updated);
+    sizeInBytes.addAndGet(updated.sizeInBytes() - previous.sizeInBytes());
+  }
+
+  /** Returns a copy with only the transactions whose marker is after an offset. */
+  AbortedSpans endingAfter(long offset) {
+    AbortedSpans copy = new AbortedSpans();
+    byProducer.forEach(
+        (producerId, spans) -> {
+          for (int i = spans.firstEndingAfter(offset); i < spans.count; i++) {
+            copy.add(producerId, spans.startOffsets[i], spans.markerOffsets[i]);
+          }
+        });
+    return copy;
+  }
+
+  long sizeInBytes() {
+    return sizeInBytes.get();
   }
 
   boolean isEmpty() {

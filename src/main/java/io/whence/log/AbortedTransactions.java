@@ -56,7 +56,7 @@ public final class AbortedTransactions {
       Map<Long, Long> initiallyOpenTransactions,
       List<Damage> corruptRanges) {
     TransactionTracker tracker = new TransactionTracker(initiallyOpenTransactions, corruptRanges);
-    segments.forEach(segment -> segment.transactions().forEach(tracker::add));
+    segments.forEach(segment -> segment.readTransactions().forEach(tracker::add));
     return tracker.transactions();
   }
 
@@ -100,5 +100,10 @@ public final class AbortedTransactions {
   /** Returns whether a transactional batch belongs to an aborted transaction. */
   boolean isAborted(long producerId, long baseOffset) {
     return abortedSpans.contains(producerId, baseOffset);
+  }
+
+  /** Estimates the memory that the offset ranges of the aborted transactions use. */
+  public long sizeInBytes() {
+    return abortedSpans.sizeInBytes();
   }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * to the size of the log. Not thread-safe.
  */
 public final class TransactionTracker {
-  private final AbortedSpans aborted = new AbortedSpans();
+  private AbortedSpans aborted = new AbortedSpans();
 
   /** The first offset of each producer's open transaction, lowest first. */
   private final Map<Long, Long> open = new LinkedHashMap<>();
@@ -73,6 +73,12 @@ public final class TransactionTracker {
   private @Nullable Long end(TransactionEvent event) {
     cachedState = null;
     return open.remove(event.producerId());
+  }
+
+  /** Forgets the aborted transactions that ended below an offset. Earlier snapshots keep them. */
+  public void forgetAbortedBelow(long offset) {
+    aborted = aborted.endingAfter(offset);
+    cachedState = null;
   }
 
   /** Returns the first offset of the earliest open transaction. */

@@ -54,6 +54,11 @@ final class OpenFiles {
     }
   }
 
+  /** Forgets a file that will not be opened again. */
+  synchronized void remove(SegmentFile file) {
+    files.remove(file);
+  }
+
   synchronized int count() {
     return files.size();
   }

@@ -307,6 +307,7 @@ public final class SegmentFile {
       permanentlyClosed = true;
       close();
     }
+    openFiles.remove(this);
   }
 
   /** Marks an operation as in progress and returns the number of completed changes. */

@@ -81,7 +81,7 @@ final class FollowedContents {
         new TransactionTracker(
             Map.of(), segments.corruptRanges().stream().map(CorruptRange::damage).toList());
     for (LogSegment segment : segments.all()) {
-      segment.view().index().transactions().forEach(transactions::add);
+      segment.view().index().readTransactions().forEach(transactions::add);
     }
     transactions.addUnknownOutcomes(unknownOutcomes);
     this.epochs = readEpochs();
@@ -245,6 +245,9 @@ final class FollowedContents {
       state(newLogStartOffset, firstBase).write(context.directory());
     }
     List<LogSegment> removedSegments = segments.raiseLogStartOffset(newLogStartOffset);
+    if (!removedSegments.isEmpty()) {
+      transactions.forgetAbortedBelow(firstBase);
+    }
     for (LogSegment segment : removedSegments) {
       try {
         CommittedFile.delete(context.directory(), segment.baseOffset());

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -40,15 +41,13 @@ public final class IndexFiles {
 
   private final SegmentFile log;
   private final SegmentIndex summary;
+  private final boolean hasTransactions;
   private final BlocksSummary blocks;
   private final BlockIndexFile.Key key;
   private final LogMemory memory;
 
   @GuardedBy("lock")
   private Path blockIndexPath;
-
-  @GuardedBy("lock")
-  private Path timelinePath;
 
   /**
    * Set once the segment is removed from the log or closed. From then on, the files must not be
@@ -75,12 +74,13 @@ public final class IndexFiles {
       BlockIndexFile file,
       LogMemory memory) {
     this.log = log;
-    this.summary = summary.withBlocks(BlockIndex.NONE);
+    this.summary = summary.withBlocks(BlockIndex.NONE).withTransactions(List.of());
+    this.hasTransactions = !summary.transactions().isEmpty();
     this.blocks = blocks;
     this.key = file.key();
     this.memory = memory;
     this.blockIndexPath = file.path();
-    this.timelinePath = timelinePath(file.path());
+
     this.timelineMemoryBytes = estimatedBytes();
     this.lookupMemoryBytes = estimatedBytes();
   }
@@ -201,22 +201,40 @@ public final class IndexFiles {
   }
 
   BlockIndex readBlocks() {
-    return readBlockIndexFile().orElseGet(() -> rebuildFromLog().index().blocks().load());
+    return readIndex().blocks().load();
   }
 
-  private Optional<BlockIndex> readBlockIndexFile() {
+  List<TransactionEvent> readTransactions() {
+    if (!hasTransactions) {
+      return List.of();
+    }
+    return readTimelineFile(stored -> false)
+        .map(contents -> contents.summary().index())
+        .orElseGet(this::readIndex)
+        .transactions();
+  }
+
+  private SegmentIndex readIndex() {
     Optional<BlockIndexFile.Contents> contents;
     synchronized (lock) {
       contents = new BlockIndexFile(blockIndexPath, key).read();
     }
     return contents
-        .filter(c -> c.crc() == blocks.crc() && c.index().hasSameSummary(summary))
-        .map(c -> c.index().blocks().load());
+        .filter(c -> c.crc() == blocks.crc() && matches(c.index()))
+        .map(BlockIndexFile.Contents::index)
+        .orElseGet(() -> rebuildFromLog().index());
   }
 
   /** Reads the stored timeline, which may be incomplete, or else rebuilds it from the log. */
   public SegmentTimeline readTimeline() {
-    return updateMemorySizes(readTimelineFile().orElseGet(() -> timelineOf(rebuildFromLog())));
+    Optional<TimelineFile.Contents> contents = readTimelineFile(this::isUntrimmed);
+    if (contents.isPresent() && !isUntrimmed(contents.get().summary())) {
+      return updateMemorySizes(upgrade()); // The file is intact, so no rebuild is reported.
+    }
+    return updateMemorySizes(
+        contents
+            .flatMap(TimelineFile.Contents::timeline)
+            .orElseGet(() -> timelineOf(rebuildFromLog())));
   }
 
   /**
@@ -225,7 +243,10 @@ public final class IndexFiles {
    */
   public SegmentTimeline readCompleteTimeline() {
     return updateMemorySizes(
-        readTimelineFile().filter(SegmentTimeline::isComplete).orElseGet(this::upgrade));
+        readTimelineFile(this::isUntrimmed)
+            .flatMap(TimelineFile.Contents::timeline)
+            .filter(SegmentTimeline::isComplete)
+            .orElseGet(this::upgrade));
   }
 
   private SegmentTimeline updateMemorySizes(SegmentTimeline timeline) {
@@ -236,28 +257,33 @@ public final class IndexFiles {
   }
 
   private SegmentTimeline upgrade() {
-    SegmentTimeline timeline = timelineOf(scanLog());
+    SegmentScanner.Result scanResult = scanLog();
+    SegmentTimeline timeline = timelineOf(scanResult);
     synchronized (lock) {
       try {
         if (!writesDisabled) {
-          new TimelineFile(timelinePath, key).upgrade(summary, blocks, timeline);
+          new TimelineFile(timelinePath(blockIndexPath), key)
+              .upgrade(scanResult.index(), blocks, timeline);
         }
       } catch (IOException e) {
-        logWriteFailure(timelinePath, e);
+        logWriteFailure(timelinePath(blockIndexPath), e);
       }
     }
     return timeline;
   }
 
-  private Optional<SegmentTimeline> readTimelineFile() {
+  private Optional<TimelineFile.Contents> readTimelineFile(TimelineFile.TimelineFilter filter) {
     Optional<TimelineFile.Contents> contents;
     synchronized (lock) {
-      contents = new TimelineFile(timelinePath, key).read(this::isUntrimmed);
+      contents = new TimelineFile(timelinePath(blockIndexPath), key).read(filter);
     }
-    return contents
-        .filter(
-            c -> c.summary().blocks().equals(blocks) && c.summary().index().hasSameSummary(summary))
-        .flatMap(TimelineFile.Contents::timeline);
+    return contents.filter(
+        c -> c.summary().blocks().equals(blocks) && matches(c.summary().index()));
+  }
+
+  /** Ignores the transaction events, which the checksum of the block index covers. */
+  private boolean matches(SegmentIndex index) {
+    return index.withTransactions(List.of()).hasSameSummary(summary);
   }
 
   /**
@@ -297,8 +323,7 @@ public final class IndexFiles {
       throw reportCorruption(scanResult.tail().get().withRange(summary.offsets()));
     }
     byte[] bytes = BlockIndexFile.encode(scanResult.index(), key);
-    if (BlockIndexFile.crcOf(bytes) != blocks.crc()
-        || !scanResult.index().hasSameSummary(summary)) {
+    if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !matches(scanResult.index())) {
       throw logChangedFailure();
     }
     return scanResult;
@@ -329,8 +354,8 @@ public final class IndexFiles {
       try {
         new AtomicFile(blockIndexPath).write(blockIndex);
         if (timeline.isPresent()) {
-          new TimelineFile(timelinePath, key)
-              .write(summary, blocks, timeline.get(), summary.baseOffset());
+          new TimelineFile(timelinePath(blockIndexPath), key)
+              .write(scanResult.index(), blocks, timeline.get(), summary.baseOffset());
           hasTimelineFile = true;
         }
       } catch (IOException e) {
@@ -347,22 +372,18 @@ public final class IndexFiles {
     String name = String.valueOf(deletedLog.getFileName());
     synchronized (lock) {
       writesDisabled = true;
-      blockIndexPath =
-          move(
-              blockIndexPath,
-              deletedLog.resolveSibling(name.replace(SegmentNames.LOG, BlockIndexFile.SUFFIX)));
-      timelinePath =
-          move(
-              timelinePath,
-              deletedLog.resolveSibling(name.replace(SegmentNames.LOG, TimelineFile.SUFFIX)));
+      Path renamed =
+          deletedLog.resolveSibling(name.replace(SegmentNames.LOG, BlockIndexFile.SUFFIX));
+      moveIfExists(timelinePath(blockIndexPath), timelinePath(renamed));
+      moveIfExists(blockIndexPath, renamed);
+      blockIndexPath = renamed;
     }
   }
 
-  private static Path move(Path from, Path to) throws IOException {
+  private static void moveIfExists(Path from, Path to) throws IOException {
     if (Files.exists(from)) {
       Files.move(from, to, StandardCopyOption.REPLACE_EXISTING);
     }
-    return to;
   }
 
   /** Prevents further writes. */
@@ -375,7 +396,7 @@ public final class IndexFiles {
   void delete() throws IOException {
     synchronized (lock) {
       Files.deleteIfExists(blockIndexPath);
-      Files.deleteIfExists(timelinePath);
+      Files.deleteIfExists(timelinePath(blockIndexPath));
     }
   }
 }

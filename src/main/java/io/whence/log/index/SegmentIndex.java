@@ -12,7 +12,8 @@ import java.util.List;
  * @param blocks the {@linkplain BlockIndex block index}, which for a sealed segment is usually in a
  *     file
  * @param timestamps statistics about the timestamps of the segment's records
- * @param transactions each transaction's first data batch and marker, in offset order
+ * @param transactions each transaction's first data batch and marker, in offset order; empty once
+ *     they are stored in the index files, see {@link #readTransactions}
  * @param headerMaxMs the largest timestamp in a batch header; negative if there is none
  * @param headerMaxOffset the last offset of the first batch with that timestamp
  * @param firstBatchMaxMs the largest timestamp in the first batch's header; negative if there is
@@ -32,6 +33,11 @@ public record SegmentIndex(
   /** Returns whether all indexed bytes belong to readable batches. */
   public boolean isIntact() {
     return blocks.isIntact();
+  }
+
+  /** Returns the transaction events, which may have to be read from a file. */
+  public List<TransactionEvent> readTransactions() {
+    return blocks instanceof StoredBlocks stored ? stored.files().readTransactions() : transactions;
   }
 
   OffsetRange offsets() {

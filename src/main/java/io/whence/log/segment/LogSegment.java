@@ -419,11 +419,14 @@ public final class LogSegment {
       stored.files().renameForDeletion(log);
     }
     deleteIndexes(directory, baseOffset());
+    // The action must not refer to this segment, or it would keep the timeline in memory.
+    SegmentFile deletedFile = file;
+    StoredBlocks storedBlocks = blocks instanceof StoredBlocks stored ? stored : null;
     return () -> {
-      file.closePermanently();
+      deletedFile.closePermanently();
       Files.deleteIfExists(log);
-      if (blocks instanceof StoredBlocks stored) {
-        stored.delete();
+      if (storedBlocks != null) {
+        storedBlocks.delete();
       }
     };
   }
