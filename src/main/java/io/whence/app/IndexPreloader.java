@@ -9,12 +9,15 @@ import io.whence.source.LogSource;
 import jakarta.inject.Singleton;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Loads time indexes at startup. A background thread then keeps as many indexes loaded as the
@@ -32,6 +35,7 @@ class IndexPreloader implements AutoCloseable {
   private final ScheduledExecutorService scheduler =
       new PeriodicThread(new NamedThreads("whence-preload"));
 
+  private @Nullable Future<?> replicaLoad;
   private volatile boolean closed;
   private long lastPollNanos = System.nanoTime();
 
@@ -52,18 +56,33 @@ class IndexPreloader implements AutoCloseable {
         preload.add(logs);
       }
     }
-    long startNanos = System.nanoTime();
     load();
-    metrics.preloadFinished(
-        preload.status(),
-        preload.warning().orElse(""),
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
     ScheduledFuture<?> unused =
         scheduler.scheduleWithFixedDelay(
             this::poll, POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
+  /**
+   * Returns whether the replicas' indexes have been loaded, and starts that at the first call.
+   * Kafka sources open their replicas after {@link #start}, so call this once the sources are
+   * ready.
+   */
+  synchronized boolean startOrCheckReplicaLoad() {
+    if (replicaLoad == null) {
+      replicaLoad =
+          preload.hasDeferredLoads() && !closed
+              ? scheduler.submit(
+                  () -> {
+                    load();
+                    return true;
+                  })
+              : CompletableFuture.completedFuture(true);
+    }
+    return replicaLoad.isDone();
+  }
+
   private void load() throws InterruptedException {
+    long startNanos = System.nanoTime();
     int threads = Runtime.getRuntime().availableProcessors();
     ExecutorService loader =
         Executors.newFixedThreadPool(threads, new NamedThreads("whence-preload-start"));
@@ -72,6 +91,10 @@ class IndexPreloader implements AutoCloseable {
     } finally {
       loader.shutdownNow();
     }
+    metrics.preloadFinished(
+        preload.status(),
+        preload.warning().orElse(""),
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
   }
 
   /**

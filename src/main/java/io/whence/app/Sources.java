@@ -75,6 +75,11 @@ class Sources implements SourceStates {
     return preloaded && !stopping;
   }
 
+  /** See {@link IndexPreloader#startOrCheckReplicaLoad}. */
+  boolean areIndexesLoaded() {
+    return preloader.startOrCheckReplicaLoad();
+  }
+
   /** Marks the server as not ready. The server continues to handle any calls that arrive. */
   void stopServing() {
     stopping = true;

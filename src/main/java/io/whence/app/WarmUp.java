@@ -103,10 +103,11 @@ final class WarmUp {
   }
 
   /**
-   * Registers the warm-up, so that the server does not report ready until the warm-up has finished
-   * or timed out. Must be called before the sources open.
+   * Registers the warm-up, so that the server does not report ready until the indexes are loaded
+   * and the warm-up has finished or timed out. Must be called before the sources open.
    */
   void register() {
+    readiness.delayReadinessUntil(sources::areIndexesLoaded);
     // In the other preload modes, the warm-up lookups would load indexes that no client has
     // requested.
     if (config.mode() == PreloadOptions.Mode.ALL && config.warmUp().toMillis() > 0) {

@@ -10,6 +10,7 @@ import io.whence.app.config.LimitsConfig;
 import io.whence.app.config.PreloadConfig;
 import io.whence.app.config.WhenceConfig;
 import io.whence.app.threads.EventLoopExecutor;
+import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.Workers;
 import io.whence.grpc.HealthWatches;
 import io.whence.grpc.TimestampStreams;
@@ -42,6 +43,10 @@ import jakarta.inject.Singleton;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Provides CDI producer methods for the application classes that do not themselves depend on
@@ -54,6 +59,8 @@ class Wiring {
   private static final int MAX_PLANS = 1_000;
 
   private static final int PRELOAD_HEAP_DIVISOR = 4;
+  private static final int SUMMARY_HEAP_DIVISOR = 12;
+  private static final int CACHE_HEAP_DIVISOR = 16;
 
   private static final long MAX_PLANNED_PARTITIONS = 100_000;
 
@@ -81,15 +88,32 @@ class Wiring {
             .map(MemorySize::asLongValue)
             .orElse(Runtime.getRuntime().maxMemory() / PRELOAD_HEAP_DIVISOR);
     PreloadOptions options =
-        new PreloadOptions(memoryBytes, settings.mode(), settings.recent().toMillis());
-    return new Preload(options, metrics);
+        new PreloadOptions(
+            memoryBytes,
+            settings.mode(),
+            settings.recent().toMillis(),
+            Runtime.getRuntime().maxMemory() / SUMMARY_HEAP_DIVISOR);
+    // The thread ends when idle. A shutdown's interrupt would close the file that it is writing.
+    Executor sealer =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new NamedThreads("whence-seal"));
+    return new Preload(options, metrics, sealer);
   }
 
   @Produces
   @Singleton
   LogMemory memory(CheckedConfig config, Preload preload) {
-    return new LogMemory(
-        new BlockIndexCache(config.values().indexCache().memory().asLongValue()), preload);
+    long defaultBytes =
+        Math.min(
+            LogMemory.DEFAULT_CACHE_BYTES, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR);
+    long cacheBytes =
+        config.values().indexCache().memory().map(MemorySize::asLongValue).orElse(defaultBytes);
+    return new LogMemory(new BlockIndexCache(cacheBytes), preload);
   }
 
   @Produces

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -437,6 +438,22 @@ public final class LogSnapshot {
         return segmentCount();
       }
     };
+  }
+
+  /** Returns all segments but the last. Snapshots share the table until these segments change. */
+  public SegmentTable sealedTable() {
+    return sealed;
+  }
+
+  /** Returns the views whose READ_COMMITTED timelines have a {@link CommittedFile}. */
+  public List<SegmentView> storedCommittedViews() {
+    TimelineSearch search = committedTimelines;
+    return search == null || !hasTransactions()
+        ? List.of()
+        : IntStream.range(0, search.segmentCount())
+            .mapToObj(search::segment)
+            .filter(view -> view.slot().committedFile() != null)
+            .toList();
   }
 
   public int segmentCount() {

@@ -31,4 +31,19 @@ public record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slo
   public Optional<SegmentTimeline> timeline() {
     return Optional.ofNullable(slot.timeline());
   }
+
+  /** Returns whether the indexes are in files, so that they can be evicted and loaded again. */
+  public boolean isStored() {
+    return index.blocks() instanceof StoredBlocks;
+  }
+
+  /** Estimates the index memory that cannot be evicted. */
+  public long pinnedBytes() {
+    return isStored() ? 0 : index.pinnedBytes() + slot.sizeInBytes();
+  }
+
+  /** Returns whether a timeline that describes every record is in memory. */
+  public boolean isFullyLoaded() {
+    return timeline().filter(SegmentTimeline::isComplete).isPresent();
+  }
 }

@@ -44,7 +44,8 @@ public final class TimelineSearch {
   private final boolean startsBelowLogStart;
 
   /** Creates a search. Only the first segment may start below the log start offset. */
-  TimelineSearch(SegmentTable sealed, @Nullable SegmentView lastSegment, long logStartOffset) {
+  public TimelineSearch(
+      SegmentTable sealed, @Nullable SegmentView lastSegment, long logStartOffset) {
     this.sealed = sealed;
     this.lastSegment = lastSegment;
     this.lastSlot = lastSegment == null ? null : lastSegment.slot();
@@ -114,7 +115,7 @@ public final class TimelineSearch {
         : sealed.lastWithRecordAtOrBefore(timestampMs);
   }
 
-  private SegmentView segment(int i) {
+  SegmentView segment(int i) {
     if (lastSegment != null && i == lastIndex) {
       return lastSegment;
     }

@@ -41,7 +41,14 @@ public class LogMetrics implements LogEvents {
   @Override
   public void rolled(TopicPartition partition, long baseOffset) {
     rolls.increment();
-    LOG.infof("segment rolled: partition=%s baseOffset=%d", partition, baseOffset);
+    LOG.debugf("segment rolled: partition=%s baseOffset=%d", partition, baseOffset);
+  }
+
+  @Override
+  public void splitting(TopicPartition partition, long baseOffset, long sizeBytes) {
+    LOG.infof(
+        "splitting a large segment of an earlier release: partition=%s baseOffset=%d bytes=%d",
+        partition, baseOffset, sizeBytes);
   }
 
   @Override

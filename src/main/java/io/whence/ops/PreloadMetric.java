@@ -12,11 +12,22 @@ enum PreloadMetric implements Metric {
       "whence.preload.segments.unloaded",
       Kind.GAUGE,
       "Segments without an in-memory time index; lookups read the log."),
-  BYTES("whence.preload.bytes", Kind.GAUGE, "Memory used by time indexes."),
+  BYTES(
+      "whence.preload.bytes",
+      Kind.GAUGE,
+      "Memory used by time indexes, including the block indexes of active segments."),
   BUDGET_BYTES(
       "whence.preload.budget.bytes",
       Kind.GAUGE,
       "Memory limit for time indexes, `whence.preload.memory`."),
+  SUMMARY_BYTES(
+      "whence.preload.summary.bytes",
+      Kind.GAUGE,
+      "Memory that segments need even while their time indexes are on disk."),
+  SUMMARY_LIMIT_BYTES(
+      "whence.preload.summary.limit.bytes",
+      Kind.GAUGE,
+      "Limit for that memory, at which replicas lose their oldest segments."),
   READY(
       "whence.preload.ready",
       Kind.GAUGE,

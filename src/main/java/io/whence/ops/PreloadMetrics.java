@@ -36,6 +36,8 @@ public class PreloadMetrics implements PreloadEvents {
     gauge(PreloadMetric.SEGMENTS_UNLOADED, status, PreloadStatus::unloadedCount);
     gauge(PreloadMetric.BYTES, status, PreloadStatus::loadedBytes);
     gauge(PreloadMetric.BUDGET_BYTES, status, PreloadStatus::budgetBytes);
+    gauge(PreloadMetric.SUMMARY_BYTES, status, PreloadStatus::summaryBytes);
+    gauge(PreloadMetric.SUMMARY_LIMIT_BYTES, status, PreloadStatus::summaryLimitBytes);
     gauge(PreloadMetric.READY, status, current -> current.initialLoadFinished() ? 1 : 0);
   }
 
@@ -75,6 +77,15 @@ public class PreloadMetrics implements PreloadEvents {
     LOG.warnf("rebuilt missing or corrupt index files: log=%s", log);
   }
 
+  @Override
+  public void onShrunk(int partitionCount, long summaryLimitBytes) {
+    LOG.warnf(
+        "dropped the oldest index segments of %d partitions, because the segment summaries exceed"
+            + " their share of the heap (%d bytes). The brokers serve those times. Add heap or"
+            + " nodes, or lower index-retention",
+        partitionCount, summaryLimitBytes);
+  }
+
   /** Logs the result of the startup preload. */
   public void preloadFinished(PreloadStatus status, String warning, long elapsedMs) {
     String outcome = warning.isEmpty() ? "done" : "partial";
@@ -87,7 +98,7 @@ public class PreloadMetrics implements PreloadEvents {
         status.budgetBytes(),
         elapsedMs);
     if (!warning.isEmpty()) {
-      LOG.warnf("preload: %s", warning);
+      LOG.infof("preload: %s", warning);
     }
   }
 }

@@ -4,8 +4,10 @@ import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.State;
 import jakarta.inject.Singleton;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -24,7 +26,7 @@ public class ServerReadiness {
    */
   private volatile boolean wasReady;
 
-  private volatile BooleanSupplier isWarmUpDone = () -> true;
+  private final List<BooleanSupplier> startupSteps = new CopyOnWriteArrayList<>();
 
   public ServerReadiness(SourceStates states) {
     this.states = states;
@@ -32,10 +34,10 @@ public class ServerReadiness {
 
   /**
    * Delays the initial readiness of the server until {@code isDone} returns true. The supplier is
-   * polled only after the sources are ready.
+   * polled only after the sources are ready and the earlier suppliers have returned true.
    */
   public void delayReadinessUntil(BooleanSupplier isDone) {
-    isWarmUpDone = isDone;
+    startupSteps.add(isDone);
   }
 
   public Status check() {
@@ -43,7 +45,10 @@ public class ServerReadiness {
     boolean serving = sources.values().stream().anyMatch(SourceHealth::isServing);
     boolean loading = sources.values().stream().anyMatch(health -> health.state() == State.LOADING);
     boolean ready =
-        states.isServing() && serving && (wasReady || (!loading && isWarmUpDone.getAsBoolean()));
+        states.isServing()
+            && serving
+            && (wasReady
+                || (!loading && startupSteps.stream().allMatch(BooleanSupplier::getAsBoolean)));
     if (ready) {
       wasReady = true; // Only ever set to true, so that concurrent checks cannot undo it.
     }

@@ -221,7 +221,10 @@ class PreloadedLogOracleTest {
 
   private static void preload(FollowedLog log) {
     Preload preload =
-        new Preload(new PreloadOptions(1 << 30, PreloadOptions.Mode.ALL, 0), PreloadEvents.NOOP);
+        new Preload(
+            new PreloadOptions(1 << 30, PreloadOptions.Mode.ALL, 0),
+            PreloadEvents.NOOP,
+            Runnable::run);
     preload.add(
         new PreloadSource() {
           @Override

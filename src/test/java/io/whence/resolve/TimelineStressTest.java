@@ -74,7 +74,10 @@ class TimelineStressTest {
     // The memory budget fits only some timelines, so that the others are evicted and then reloaded
     // after a trim.
     Preload preload =
-        new Preload(new PreloadOptions(9_000, PreloadOptions.Mode.ALL, 0), PreloadEvents.NOOP);
+        new Preload(
+            new PreloadOptions(9_000, PreloadOptions.Mode.ALL, 0),
+            PreloadEvents.NOOP,
+            Runnable::run);
     EmbeddedOptions options =
         new EmbeddedOptions(
             directory,

@@ -9,9 +9,9 @@ import java.util.Optional;
 /** The time indexes that are held in memory ({@code whence.preload.*}). */
 public interface PreloadConfig {
   /**
-   * Memory budget for time indexes, shared by all sources. The indexes of active segments are
-   * always loaded and count toward the budget; the remaining budget is used for the other segments,
-   * newest first. Default: 25% of the heap.
+   * Memory budget for time indexes, shared by all sources. Active segments may use half of it, and
+   * are sealed when they need more. The rest holds the newest sealed segments. Default: 25% of the
+   * heap.
    */
   Optional<MemorySize> memory();
 

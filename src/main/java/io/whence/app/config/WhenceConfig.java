@@ -54,10 +54,9 @@ public interface WhenceConfig {
      * Size of the cache for block indexes, which locate each block (about 4 KiB) of a log segment;
      * 0 disables it. All sources share the cache. It is used for record reads, and for lookups in
      * segments that have out-of-order timestamps or whose time index is not in memory. Each GiB of
-     * log needs up to 13 MiB of cache.
+     * log needs up to 13 MiB of cache. Default: 64 MiB, or 1/16 of the heap if that is less.
      */
-    @WithDefault("64M")
-    MemorySize memory();
+    Optional<MemorySize> memory();
   }
 
   /**

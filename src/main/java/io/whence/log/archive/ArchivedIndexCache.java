@@ -138,14 +138,8 @@ final class ArchivedIndexCache {
    * later, because it has no file.
    */
   SegmentView applyMemoryBudget(SegmentView view) {
-    return tryReserveAtStartup(view.slot().sizeInBytes())
-        ? view
-        : new SegmentView(
-            view.file(),
-            view.index(),
-            view.timeline()
-                .filter(timeline -> tryReserveAtStartup(timeline.lookupSizeInBytes()))
-                .map(SegmentTimeline::forLookups));
+    return new SegmentView(
+        view.file(), view.index(), view.timeline().flatMap(options.memory().timelines()::reserve));
   }
 
   private SegmentView write(SegmentView view, BlockIndexFile file) throws IOException {

@@ -22,6 +22,13 @@ public final class AtomicFile {
   private final Path path;
   private final Path temporary;
 
+  /** Whether a write waits for the disk. */
+  public enum Sync {
+    DURABLE,
+    /** A power loss can leave any content, so this suits only files that are verified or unused. */
+    NONE
+  }
+
   public AtomicFile(Path path) {
     this.path = path;
     temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
@@ -51,18 +58,24 @@ public final class AtomicFile {
 
   /** Durably replaces the file. */
   public void write(byte[] content) throws IOException {
+    write(content, Sync.DURABLE);
+  }
+
+  public void write(byte[] content, Sync sync) throws IOException {
     try {
-      writeTemporary(content);
+      writeTemporary(content, sync);
     } catch (IOException e) {
       discardTemporary(e);
       throw e;
     }
     Files.move(
         temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    forceDirectory(directory());
+    if (sync == Sync.DURABLE) {
+      forceDirectory(directory());
+    }
   }
 
-  private void writeTemporary(byte[] content) throws IOException {
+  private void writeTemporary(byte[] content, Sync sync) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
             temporary,
@@ -73,7 +86,9 @@ public final class AtomicFile {
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }
-      channel.force(true);
+      if (sync == Sync.DURABLE) {
+        channel.force(true);
+      }
     }
   }
 

@@ -12,6 +12,9 @@ public interface LogEvents {
 
   default void rolled(TopicPartition partition, long baseOffset) {}
 
+  /** Called before an oversized segment of an earlier release is split and indexed again. */
+  default void splitting(TopicPartition partition, long baseOffset, long sizeBytes) {}
+
   /** Called after the log start offset has advanced. */
   default void trimmed(TopicPartition partition, long logStartOffset, String reason) {}
 

@@ -231,6 +231,11 @@ public final class SegmentFile {
   /** Makes all earlier writes durable. */
   public void force() throws IOException {
     flush();
+    forceWritten();
+  }
+
+  /** Like {@link #force}, but ignores buffered appends, so any thread may call it. */
+  public void forceWritten() throws IOException {
     synchronized (forceLock) {
       if (forceFailed) {
         throw new IOException("an earlier flush failed and the segment has not been truncated yet");

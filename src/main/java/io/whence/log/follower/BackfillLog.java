@@ -7,7 +7,6 @@ import io.whence.log.file.Damage;
 import io.whence.log.file.LeaderEpochs;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.index.SegmentIndex;
-import io.whence.log.index.StoredBlocks;
 import io.whence.log.segment.LoadedSegment;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
@@ -55,6 +54,7 @@ public final class BackfillLog {
   private BackfillLog(FollowedLog stagingLog, long endOffset) {
     this.stagingLog = stagingLog;
     this.endOffset = endOffset;
+    stagingLog.publishTo(BackfillLog::evictTimelines);
   }
 
   /**
@@ -153,13 +153,13 @@ public final class BackfillLog {
           batch.baseOffset() < endOffset ? truncateToRange(batch) : emptyLastBatch(),
           leaderOffsets);
     }
-    // Release the timelines of sealed segments. Their memory is not counted in the memory budget
-    // for timelines, and lookups never read a staging log.
-    for (SegmentView view : stagingLog.snapshot().views()) {
-      if (view.index().blocks() instanceof StoredBlocks) {
-        view.slot().set(Optional.empty());
-      }
-    }
+  }
+
+  /** Lookups never read a staging log, and the budget counts only its pinned indexes. */
+  private static void evictTimelines(LogSnapshot log) {
+    Stream.concat(
+            log.views().stream().filter(SegmentView::isStored), log.storedCommittedViews().stream())
+        .forEach(view -> view.slot().evict());
   }
 
   /**
@@ -277,7 +277,9 @@ public final class BackfillLog {
       throw new IOException(path + " changed after it was written");
     }
     segment.closeForAppends();
-    segment.releaseBlockIndex(replica.environment().memory());
+    if (segment.releaseBlockIndex(replica.environment().memory())) {
+      segment.evictTimelineIfOverBudget(replica.environment().memory());
+    }
     return segment;
   }
 }

@@ -1,5 +1,6 @@
 package io.whence.log.follower;
 
+import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
@@ -14,9 +15,11 @@ import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
 import io.whence.record.RecordCursor;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
@@ -91,17 +94,18 @@ final class FollowedCompactor {
     Cancellation cancellation = untilInterrupted(interrupts);
     try {
       Pass pass;
-      List<LogSegment> sealed;
-      LogSnapshot log;
+      Queue<LogSegment> sealed;
+      long firstOffset;
       synchronized (lock) {
         pass = new Pass(contents.get(), leader, cancellation);
-        sealed = pass.contents().sealAll();
-        log = publisher.get();
+        sealed = new ArrayDeque<>(pass.contents().segments().sealed());
+        firstOffset = publisher.get().firstOffset();
       }
-      RecordRetentionFilter retentionFilter = (batch, record) -> shouldKeep(log, leader, record);
+      RecordRetentionFilter retentionFilter =
+          (batch, record) -> shouldKeep(firstOffset, leader, record);
       return OptionalLong.of(
           SegmentCleaner.compact(
-              sealed,
+              Iterables.consumingIterable(sealed), // Releases the replaced segments' timelines.
               context.config(),
               retentionFilter,
               cancellation,
@@ -116,9 +120,9 @@ final class FollowedCompactor {
    * Returns whether to keep a record. Records below the log start are always kept: readers cannot
    * see them, but recovery needs them to find the transactions that began below the log start.
    */
-  private static boolean shouldKeep(LogSnapshot log, LeaderRecords leader, RecordCursor record) {
+  private static boolean shouldKeep(long firstOffset, LeaderRecords leader, RecordCursor record) {
     long offset = record.offset();
-    return offset < log.firstOffset() || leader.containsRecord(offset, record.timestampMs());
+    return offset < firstOffset || leader.containsRecord(offset, record.timestampMs());
   }
 
   private Cancellation untilInterrupted(int interruptsBefore) {
@@ -208,6 +212,7 @@ final class FollowedCompactor {
       cleaned.discard(e);
       throw e;
     }
+    boolean wasLoaded = group.segments().stream().allMatch(old -> old.view().isFullyLoaded());
     Runnable install =
         () -> {
           pass.contents().replace(group.segments(), segment, committed);
@@ -216,6 +221,9 @@ final class FollowedCompactor {
     Runnable onIndexed =
         () -> {
           pass.contents().onIndexWritten(segment);
+          if (!wasLoaded) {
+            pass.contents().evictTimelines(segment);
+          }
           var unused = publisher.get();
         };
     synchronized (lock) {

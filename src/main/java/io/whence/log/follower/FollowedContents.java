@@ -1,6 +1,7 @@
 package io.whence.log.follower;
 
 import io.whence.log.AbortedTransactions;
+import io.whence.log.CommittedFile;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
 import io.whence.log.TransactionTracker;
@@ -9,6 +10,8 @@ import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.Damage;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.follower.FollowedState.CorruptRange;
+import io.whence.log.index.KafkaIndexFiles;
+import io.whence.log.index.TimelineSlot;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.model.OffsetRange;
@@ -41,7 +44,7 @@ final class FollowedContents {
   private final TransactionTracker transactions;
   private final FollowedEpochs epochs;
   private final ReplicaAppender appender;
-  private final ReadCommittedTimelines committedTimelines = new ReadCommittedTimelines();
+  private final ReadCommittedTimelines committedTimelines;
   private final UnreplicatedPrefixTracker prefixTracker;
 
   /** The first offset that was ever fetched. A transaction may have begun before it. */
@@ -73,6 +76,8 @@ final class FollowedContents {
       throws IOException {
     this.prefixTracker = prefixTracker;
     this.context = context;
+    this.committedTimelines =
+        new ReadCommittedTimelines(context.environment().memory().timelines());
     this.segments = loaded.segments();
     this.firstFetchedOffset = loaded.state().firstFetchedOffset();
     this.earlierTransactionsComplete = loaded.state().earlierTransactionsComplete();
@@ -220,6 +225,8 @@ final class FollowedContents {
               committedTimelines.advance(snapshot),
               unreplicated,
               epochs.all());
+    } else {
+      committedTimelines.clear();
     }
     lastSnapshot = snapshot;
     return snapshot;
@@ -305,12 +312,11 @@ final class FollowedContents {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  /** Rolls a non-empty active segment and returns all sealed segments. */
-  List<LogSegment> sealAll() throws IOException {
+  /** Rolls the active segment unless it is empty. */
+  void roll() throws IOException {
     if (!segments.active().isEmpty()) {
       segments.roll(segments.endOffset());
     }
-    return segments.sealed();
   }
 
   FollowedSegments segments() {
@@ -343,18 +349,40 @@ final class FollowedContents {
     }
   }
 
-  /**
-   * Writes the active segment's index and the state file if a checkpoint is due, so that recovery
-   * has less data to scan.
-   */
-  void maybeCheckpoint() {
-    if (segments.maybeCheckpoint() && stateChanged) {
-      try {
-        writeState();
-      } catch (IOException e) {
-        context.warn("could not write a checkpoint: " + e);
-      }
+  /** Evicts both timelines of a stored segment. */
+  void evictTimelines(LogSegment segment) {
+    if (segment.view().isStored()) {
+      segment.view().slot().evict();
+      committedTimelines
+          .slot(segment.baseOffset())
+          .filter(slot -> slot.committedFile() != null)
+          .ifPresent(TimelineSlot::evict);
     }
+  }
+
+  /** Estimates the index memory that cannot be evicted. */
+  long pinnedBytes() {
+    long bytes = segments.pinnedBytes() + committedTimelines.growingBytes();
+    for (LogSegment segment : segments.unstored()) {
+      bytes +=
+          committedTimelines.slot(segment.baseOffset()).map(TimelineSlot::sizeInBytes).orElse(0L);
+    }
+    return bytes;
+  }
+
+  boolean isCaughtUp() {
+    return segments.endOffset() >= latestLeaderOffsets.highWatermark();
+  }
+
+  void writeStateIfChanged() throws IOException {
+    if (stateChanged || mustWriteState) {
+      writeState();
+    }
+  }
+
+  /** Stores the state for a log whose first segment is about to start at {@code firstBase}. */
+  void writeStateFrom(long firstBase) throws IOException {
+    state(segments.logStartOffset(), firstBase).write(context.directory());
   }
 
   private void writeState() throws IOException {
@@ -433,15 +461,18 @@ final class FollowedContents {
     new LogTruncator(context).truncate(segments.all(), 0);
   }
 
-  /** Writes the active segment and the state file. See {@link FollowedLog#closeAtShutdown}. */
+  /** Writes the unsealed segments and the state file. See {@link FollowedLog#closeAtShutdown}. */
   void seal(int maxRescanBytes) throws IOException {
-    if (segments.active().bytesSinceCheckpoint() < maxRescanBytes) {
+    if (segments.active().isEmpty() || segments.active().bytesSinceCheckpoint() < maxRescanBytes) {
       segments.active().flush();
     } else {
-      segments.active().seal();
+      segments.active().beginIndexWrite().run();
+      KafkaIndexFiles.write(context.directory(), segments.active().view().index());
     }
-    if (stateChanged || mustWriteState) {
-      writeState();
+    for (LogSegment segment : segments.awaitingSeal()) {
+      segment.beginIndexWrite().run();
     }
+
+    writeStateIfChanged();
   }
 }

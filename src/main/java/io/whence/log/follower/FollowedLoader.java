@@ -39,7 +39,7 @@ final class FollowedLoader {
    * A gap of at least this many offsets between segments is treated as a gap in the leader's log. A
    * smaller gap means that a segment file was lost.
    */
-  private static final long MIN_OFFSET_GAP = 1L << 30;
+  static final long MIN_OFFSET_GAP = 1L << 30;
 
   private final LogContext context;
   private final List<LogSegment> segments = new ArrayList<>();
@@ -122,6 +122,9 @@ final class FollowedLoader {
       dropAll(logs);
     }
     PartitionFiles.finishTrim(context.directory(), logs, state.logStartOffset());
+    if (openSegments.isEmpty()) {
+      splitOversizedSegments(logs);
+    }
     for (long baseOffset : List.copyOf(logs.keySet())) {
       Path path = Objects.requireNonNull(logs.get(baseOffset), "a listed file");
       if (truncated || !continuesLog(baseOffset)) {
@@ -142,6 +145,21 @@ final class FollowedLoader {
     FollowedSegments loaded =
         new FollowedSegments(context, segments, state.corruptRanges(), state.logStartOffset());
     return new Loaded(loaded, state);
+  }
+
+  private void splitOversizedSegments(TreeMap<Long, Path> logs) throws IOException {
+    SegmentSplitter splitter = new SegmentSplitter(context, logs);
+    for (Map.Entry<Long, Path> log : new TreeMap<>(logs).entrySet()) {
+      if (splitter.isOversized(log.getKey(), log.getValue())) {
+        if (log.getKey() < state.logStartOffset()) {
+          // A transaction may have begun in a part that is about to be deleted.
+          state = state.withEarlierTransactionsUnresolved(state.logStartOffset());
+          state.write(context.directory());
+        }
+        splitter.split(log.getKey(), log.getValue());
+      }
+    }
+    PartitionFiles.finishTrim(context.directory(), logs, state.logStartOffset());
   }
 
   private void dropAll(TreeMap<Long, Path> logs) throws IOException {
@@ -206,7 +224,7 @@ final class FollowedLoader {
   }
 
   private LoadedSegment read(Path path, long baseOffset, long endOffset) throws IOException {
-    // Treat all offsets as flushed: a segment is fsynced before the next one is created.
+    // Treat all offsets as flushed: a segment is fsynced before its indexes are written.
     LoadedSegment.StoredOffsets stored =
         new LoadedSegment.StoredOffsets(Long.MAX_VALUE, state.logStartOffset());
     return LoadedSegment.load(path, baseOffset, endOffset, stored, context);

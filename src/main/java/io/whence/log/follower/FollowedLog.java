@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,8 @@ public final class FollowedLog {
   private final Object rewriteLock = new Object();
 
   private final FollowedCompactor compactor;
+  private final ReplicaMaintenance maintenance;
+  private final AtomicInteger shrinkCount = new AtomicInteger();
 
   @GuardedBy("lock")
   private final UnreplicatedPrefixTracker prefixTracker;
@@ -70,7 +73,7 @@ public final class FollowedLog {
   @GuardedBy("lock")
   private Consumer<LogSnapshot> subscriber = published -> {};
 
-  @SuppressWarnings("GuardedBy") // The compactor holds the lock.
+  @SuppressWarnings("GuardedBy") // The compactor and the maintenance hold the lock.
   private FollowedLog(LogContext context, String source, long startOffset) throws IOException {
     this.context = context;
     this.prefixTracker = new UnreplicatedPrefixTracker(source);
@@ -81,6 +84,8 @@ public final class FollowedLog {
     this.snapshot = contents.snapshot();
     this.compactor =
         new FollowedCompactor(rewriteLock, lock, context, this::writableContents, this::publish);
+    this.maintenance =
+        new ReplicaMaintenance(rewriteLock, lock, context, this::usableContents, this::publish);
   }
 
   /**
@@ -105,7 +110,10 @@ public final class FollowedLog {
       Files.createDirectories(directory);
     }
     LogContext context = new LogContext(directory, partition, config, environment);
-    return new FollowedLog(context, source, startOffset);
+    FollowedLog log = new FollowedLog(context, source, startOffset);
+    log.publishIfUsable();
+    environment.memory().sealer().sealToLimit();
+    return log;
   }
 
   public TopicPartition partition() {
@@ -220,6 +228,7 @@ public final class FollowedLog {
    *     DRAINING} or {@code STALE_TOPIC} if the log is closed
    */
   public void append(ByteBuffer batches, LeaderOffsets leaderOffsets) throws IOException {
+    maintenance.beforeAppend();
     try {
       synchronized (lock) {
         writableContents();
@@ -228,10 +237,10 @@ public final class FollowedLog {
         } finally {
           publish();
         }
-        contents.maybeCheckpoint();
       }
     } finally {
       watchers.notifyMatchingListeners(snapshot);
+      maintenance.schedule();
     }
   }
 
@@ -273,6 +282,11 @@ public final class FollowedLog {
    * the log restarts there.
    */
   public void advanceLogStartOffset(long logStartOffset) throws IOException {
+    raiseLogStartOffset(logStartOffset);
+    maintenance.schedule();
+  }
+
+  private void raiseLogStartOffset(long logStartOffset) throws IOException {
     synchronized (lock) {
       writableContents();
       if (logStartOffset <= contents.segments().logStartOffset()) {
@@ -314,11 +328,11 @@ public final class FollowedLog {
         return false;
       }
       BackfillLog.Prefix prefix = backfill.moveInto(context);
+      storeCommittedTimeline();
       synchronized (lock) {
         if (!directlyFollows(backfill)) {
           return false;
         }
-        storeCommittedTimeline();
         Optional<FollowedContents> merged = contents.prepend(prefix);
         if (merged.isEmpty()) {
           return false;
@@ -337,12 +351,10 @@ public final class FollowedLog {
    * READ_COMMITTED timeline, so that {@link #prepend} does not have to rescan the segment while it
    * holds the lock.
    */
-  @GuardedBy("lock")
   private void storeCommittedTimeline() throws IOException {
-    if (snapshot.mayHaveUncommittedRecords(contents.segments().active().view().index())) {
-      contents.sealAll();
-      publish();
-    }
+    LogSnapshot log = snapshot;
+    maintenance.writeIndexes(
+        log.mayHaveUncommittedRecords(log.segment(log.segmentCount() - 1).index()));
   }
 
   private boolean directlyFollows(BackfillLog backfill) {
@@ -350,17 +362,55 @@ public final class FollowedLog {
   }
 
   /**
-   * Deletes the segments at the start of the log that are older than {@code cutoffMs}. Call this
-   * only after the leader's log start offset is known. Otherwise the records of the deleted
-   * segments would appear to have been deleted from Kafka too.
+   * Deletes the records at the start of the log that are older than {@code cutoffMs}. Call this
+   * only after the leader's log start offset is known. Otherwise the records would appear to have
+   * been deleted from Kafka too.
    */
   public void expireBefore(long cutoffMs) throws IOException {
     synchronized (lock) {
       ReplicaRetention.rollIfExpired(writableContents(), cutoffMs);
-      if (ReplicaRetention.deleteExpiredSegments(contents, prefixTracker, publish(), cutoffMs)) {
-        publish();
-      }
+      retention().deleteExpiredSegments(cutoffMs);
+      retention().deleteExpiredBlocks(cutoffMs);
+      publish();
     }
+    maintenance.schedule();
+  }
+
+  /**
+   * Deletes up to {@code count} of the oldest segments to save memory, so that the brokers serve
+   * their offsets. Returns whether it deleted any.
+   */
+  public boolean shrink(int count) {
+    synchronized (lock) {
+      try {
+        if (usableContents().isEmpty()
+            || !prefixTracker.isLeaderLogStartKnown()
+            || !retention().deleteSegments(count)) {
+          return false;
+        }
+      } catch (IOException e) {
+        context.warn("could not delete segments: " + e);
+        return false;
+      }
+      publish();
+      shrinkCount.incrementAndGet();
+      return true;
+    }
+  }
+
+  /** Counts the successful calls of {@link #shrink}. */
+  public int shrinkCount() {
+    return shrinkCount.get();
+  }
+
+  /** Returns whether there is memory for the segments that a backfill would add. */
+  public boolean hasMemoryForBackfill() {
+    return context.environment().memory().timelines().allowsBackfill();
+  }
+
+  @GuardedBy("lock")
+  private ReplicaRetention retention() {
+    return new ReplicaRetention(contents, prefixTracker, publish());
   }
 
   /**
@@ -369,7 +419,9 @@ public final class FollowedLog {
    */
   public void trimLoadedTimeline() {
     synchronized (lock) {
-      if (closeReason == null && !needsReload && contents.segments().trimToLogStart()) {
+      // Publishing trims the READ_COMMITTED timeline.
+      if (usableContents().isPresent()
+          && (contents.segments().trimToLogStart() || snapshot.hasTransactions())) {
         publish();
       }
     }
@@ -388,7 +440,17 @@ public final class FollowedLog {
    * @throws WhenceException if the log is unreadable, or closed (see {@link #append})
    */
   public OptionalLong removeCompactedRecords(LeaderRecords leader) throws IOException {
-    return compactor.removeCompactedRecords(leader);
+    maintenance.setCompacting(true);
+    try {
+      synchronized (lock) {
+        writableContents().roll();
+      }
+      maintenance.writeIndexes(false);
+      return compactor.removeCompactedRecords(leader);
+    } finally {
+      maintenance.setCompacting(false);
+      publishIfUsable();
+    }
   }
 
   /**
@@ -432,6 +494,7 @@ public final class FollowedLog {
           return;
         }
         closeReason = ErrorReason.DRAINING;
+        maintenance.close();
         try {
           if (!needsReload) {
             contents.seal(maxRescanBytes);
@@ -450,6 +513,7 @@ public final class FollowedLog {
       synchronized (rewriteLock) {
         synchronized (lock) {
           closeReason = ErrorReason.STALE_TOPIC;
+          maintenance.close();
           contents.segments().closePermanently();
         }
       }
@@ -465,6 +529,19 @@ public final class FollowedLog {
       reload();
     }
     return contents;
+  }
+
+  @GuardedBy("lock")
+  private Optional<FollowedContents> usableContents() {
+    return closeReason == null && !needsReload ? Optional.of(contents) : Optional.empty();
+  }
+
+  private void publishIfUsable() {
+    synchronized (lock) {
+      if (usableContents().isPresent()) {
+        publish();
+      }
+    }
   }
 
   @GuardedBy("lock")
@@ -489,6 +566,7 @@ public final class FollowedLog {
     LogSnapshot current = contents.snapshot();
     subscriber.accept(current);
     snapshot = current;
+    maintenance.update(contents);
     if (previous.lastStableOffset()
         < Math.min(previous.highWatermark(), current.lastStableOffset())) {
       // Earlier records have just become visible to read-committed watches.

@@ -6,8 +6,10 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.LogStartTrim;
 import io.whence.log.TimelineSearch;
 import io.whence.log.UnreplicatedPrefix;
+import io.whence.log.file.AtomicFile;
 import io.whence.log.file.Damage;
 import io.whence.log.file.LeaderEpochs;
+import io.whence.log.file.SegmentNames;
 import io.whence.log.follower.FollowedState.CorruptRange;
 import io.whence.log.index.BatchStats;
 import io.whence.log.segment.LogContext;
@@ -134,11 +136,22 @@ final class FollowedSegments extends LogSegments {
     endOffset = unreadable.damage().range().endOffset();
   }
 
-  /** Starts a new segment. The previous segment is sealed, or deleted if it is empty. */
+  /**
+   * Starts a new segment. The previous segment is deleted if it is empty, and otherwise left for
+   * {@link ReplicaMaintenance} to seal. If a power loss shortens it before that, recovery sees a
+   * gap and fetches the rest again.
+   */
   void roll(long baseOffset) throws IOException {
     LogSegment previous = active();
-    previous.file().flush(); // A failure to seal is only logged, but must not leave a gap on disk.
-    LogSegment next = LogSegment.create(context, baseOffset);
+    previous.flush();
+    if (baseOffset - previous.baseOffset() >= FollowedLoader.MIN_OFFSET_GAP) {
+      // Recovery would accept a gap of this size.
+      for (LogSegment segment : unstored()) {
+        segment.file().force();
+      }
+      previous.file().force();
+    }
+    LogSegment next = LogSegment.create(context, baseOffset, AtomicFile.Sync.NONE);
     segments.add(next);
     invalidateSealedTable();
     if (previous.isEmpty()) {
@@ -146,8 +159,7 @@ final class FollowedSegments extends LogSegments {
       context.deleteLater(previous);
       return;
     }
-    previous.closeForAppends();
-    context.seal(previous);
+    previous.stopAppends();
     context.events().rolled(context.partition(), baseOffset);
   }
 
@@ -188,20 +200,18 @@ final class FollowedSegments extends LogSegments {
   }
 
   /**
-   * Writes the active segment's index to disk if a checkpoint is due, so that recovery has less
-   * data to scan. Returns whether a checkpoint was due.
+   * Returns the rolled segments whose indexes can be stored. The output of an unfinished compaction
+   * does not own its index files' names yet.
    */
-  boolean maybeCheckpoint() {
-    boolean isDue = active().isCheckpointDue(context.environment().checkpointBytes());
-    if (isDue) {
-      try {
-        active().file().force();
-        active().writeCheckpoint();
-      } catch (IOException e) {
-        // Continue: a missing checkpoint only makes recovery slower.
-        context.warn("could not write an index checkpoint: " + e);
-      }
-    }
-    return isDue;
+  List<LogSegment> awaitingSeal() {
+    List<LogSegment> unstored = unstored();
+    return unstored.isEmpty()
+        ? unstored
+        : unstored.stream()
+            .filter(
+                segment ->
+                    !segment.isEmpty()
+                        && segment.file().path().toString().endsWith(SegmentNames.LOG))
+            .toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.whence.log.follower;
 
+import io.whence.log.CommittedFile;
 import io.whence.log.SegmentView;
 import io.whence.log.file.AtomicFile;
 import io.whence.log.file.CorruptFileException;
@@ -120,13 +121,14 @@ final class LogTruncator {
   private void truncateSegment(LogSegment segment, int sizeBytes) throws IOException {
     Path log = segment.file().path();
     Path copy = log.resolveSibling(log.getFileName() + SegmentNames.CLEANED);
-    copyPrefix(segment.file(), sizeBytes, copy);
+    copy(segment.file(), 0, sizeBytes, copy);
     context.deleteLater(segment);
     Files.move(copy, log, StandardCopyOption.ATOMIC_MOVE);
     AtomicFile.forceDirectory(context.directory());
   }
 
-  private static void copyPrefix(SegmentFile from, int sizeBytes, Path to) throws IOException {
+  /** Durably copies a byte range to a new file. */
+  static void copy(SegmentFile from, long position, int sizeBytes, Path to) throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(Math.min(sizeBytes, COPY_BUFFER_BYTES));
     try (FileChannel out =
         FileChannel.open(
@@ -135,7 +137,8 @@ final class LogTruncator {
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
       for (int copiedBytes = 0; copiedBytes < sizeBytes; copiedBytes += chunk.limit()) {
-        from.read(copiedBytes, Math.min(chunk.capacity(), sizeBytes - copiedBytes), chunk);
+        from.read(
+            position + copiedBytes, Math.min(chunk.capacity(), sizeBytes - copiedBytes), chunk);
         while (chunk.hasRemaining()) {
           out.write(chunk);
         }

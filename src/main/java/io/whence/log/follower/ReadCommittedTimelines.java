@@ -1,11 +1,14 @@
 package io.whence.log.follower;
 
+import io.whence.log.CommittedFile;
 import io.whence.log.LogSnapshot;
+import io.whence.log.SegmentTable;
 import io.whence.log.SegmentView;
 import io.whence.log.TimelineScan;
 import io.whence.log.TimelineSearch;
-import io.whence.log.index.IndexFiles;
 import io.whence.log.index.SegmentIndex;
+import io.whence.log.index.TimelineBudget;
+import io.whence.log.index.TimelineSlot;
 import io.whence.log.index.TimestampHealth;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
@@ -13,12 +16,10 @@ import io.whence.model.WhenceException;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.SegmentTimelineBuilder;
 import io.whence.timeline.TimelineHit;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,13 +34,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadCommittedTimelines {
   /** The views of stable segments that contain aborted records, by base offset. */
-  private final Map<Long, SegmentView> viewsWithAborts = new HashMap<>();
+  private final NavigableMap<Long, SegmentView> viewsWithAborts = new TreeMap<>();
+
+  private final TimelineBudget budget;
 
   /** The segment that contains the last stable offset. Its timeline is still being built. */
   private @Nullable GrowingSegment growingSegment;
 
   /** The offset up to which the timelines are built. */
   private long builtEndOffset;
+
+  /** Saves an append from visiting every segment. Null after a committed view has changed. */
+  private @Nullable CachedTable cachedTable;
+
+  /** The committed views of the segments {@code [from, to)} of a log's table. */
+  private record CachedTable(SegmentTable source, int from, int to, SegmentTable views) {}
+
+  ReadCommittedTimelines(TimelineBudget budget) {
+    this.budget = budget;
+  }
 
   /** The timeline under construction for a segment that is only partly stable. */
   private static final class GrowingSegment {
@@ -74,6 +87,29 @@ final class ReadCommittedTimelines {
               growingSegment = new GrowingSegment(last.index(), timeline);
               builtEndOffset = log.highWatermark();
             });
+  }
+
+  /** Releases all timelines, because the log has no open or aborted transaction. */
+  void clear() {
+    viewsWithAborts.clear();
+    cachedTable = null;
+    growingSegment = null;
+    builtEndOffset = 0;
+  }
+
+  /** Returns the memory of the timeline that is still being built. */
+  long growingBytes() {
+    return growingSegment == null ? 0 : growingSegment.timeline.build().sizeInBytes();
+  }
+
+  /** Returns the slot of a stable segment's own READ_COMMITTED timeline, if it has one. */
+  Optional<TimelineSlot> slot(long baseOffset) {
+    return Optional.ofNullable(viewsWithAborts.get(baseOffset)).map(SegmentView::slot);
+  }
+
+  private void putView(long baseOffset, SegmentView committedView) {
+    viewsWithAborts.put(baseOffset, committedView);
+    cachedTable = null;
   }
 
   /**
@@ -147,10 +183,10 @@ final class ReadCommittedTimelines {
     boolean wasGrowing =
         growingSegment != null && replacedBaseOffsets.contains(growingSegment.baseOffset);
     if (committedView.isPresent() && !wasGrowing) {
-      viewsWithAborts.put(index.baseOffset(), committedView.get());
-    } else if (builtEndOffset > index.baseOffset()) {
+      putView(index.baseOffset(), committedView.get());
+    } else if (wasGrowing || builtEndOffset > index.baseOffset()) {
       growingSegment = null; // The partial timeline refers to the replaced segments.
-      builtEndOffset = index.baseOffset();
+      builtEndOffset = Math.min(builtEndOffset, index.baseOffset());
     }
   }
 
@@ -162,13 +198,12 @@ final class ReadCommittedTimelines {
   void onIndexWritten(LogSnapshot log, SegmentView uncommittedView) {
     long base = uncommittedView.index().baseOffset();
     SegmentView previousView = viewsWithAborts.get(base);
-    if (previousView != null) {
+    if (previousView != null && !previousView.isStored()) {
       SegmentIndex index =
           uncommittedView.index().withTimestamps(previousView.index().timestamps());
       SegmentView committedView =
           new SegmentView(uncommittedView.file(), index, previousView.timeline());
-      viewsWithAborts.put(base, committedView);
-      writeTimelineFile(log, committedView);
+      putView(base, CommittedFile.write(log, committedView));
     }
   }
 
@@ -184,8 +219,14 @@ final class ReadCommittedTimelines {
       if (!isFullyStable) {
         indexStableRecords(log, view);
       } else if (!canSkipScan(log, view)) {
+        boolean wasCounted = isGrowing(index) || !view.isStored();
         indexStableRecords(log, view);
         finishSegment(log, view);
+        if (!wasCounted) {
+          slot(index.baseOffset())
+              .filter(slot -> !budget.tryReserveAtStartup(slot.sizeInBytes()))
+              .ifPresent(TimelineSlot::evict);
+        }
       } else {
         builtEndOffset = Math.max(builtEndOffset, index.nextOffset());
       }
@@ -195,7 +236,7 @@ final class ReadCommittedTimelines {
   /**
    * Returns whether a fully stable segment can be used without scanning its records. This is the
    * case if it has no aborted records or its READ_COMMITTED timeline already exists. As a side
-   * effect, loads that timeline if it is stored on disk.
+   * effect, opens that timeline's file.
    */
   private boolean canSkipScan(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
@@ -205,9 +246,9 @@ final class ReadCommittedTimelines {
     if (!log.mayHaveUncommittedRecords(index) || viewsWithAborts.containsKey(index.baseOffset())) {
       return true;
     }
-    Optional<SegmentView> stored = CommittedFile.read(log, view);
+    Optional<SegmentView> stored = CommittedFile.open(log, view, budget);
     if (stored.isPresent()) {
-      viewsWithAborts.put(index.baseOffset(), stored.get());
+      putView(index.baseOffset(), stored.get());
       // The log start may have advanced since the timeline was stored.
       trimToLogStart(log, index.baseOffset());
     }
@@ -215,11 +256,13 @@ final class ReadCommittedTimelines {
   }
 
   private int firstUnbuiltSegmentIndex(LogSnapshot log) {
-    int i = 0;
-    while (i < log.segmentCount()
-        && log.segment(i).index().nextOffset() <= Math.max(builtEndOffset, log.logStartOffset())
-        && !isGrowing(log.segment(i).index())) {
-      i++;
+    long builtEnd = Math.max(builtEndOffset, log.firstOffset());
+    long growingBase = growingSegment == null ? Long.MAX_VALUE : growingSegment.baseOffset;
+    int i = log.segmentCount();
+    while (i > 0
+        && (log.segment(i - 1).index().nextOffset() > builtEnd
+            || log.segment(i - 1).index().baseOffset() >= growingBase)) {
+      i--;
     }
     return i;
   }
@@ -251,7 +294,7 @@ final class ReadCommittedTimelines {
       builtEndOffset = index.nextOffset();
     } else {
       growingSegment = new GrowingSegment(index.baseOffset());
-      builtEndOffset = Math.max(index.baseOffset(), log.logStartOffset());
+      builtEndOffset = Math.max(index.baseOffset(), log.firstOffset());
     }
   }
 
@@ -262,19 +305,12 @@ final class ReadCommittedTimelines {
       growingSegment = null;
       if (log.mayHaveUncommittedRecords(index)) {
         SegmentView committedView = withPackedTimeline(segment.view(view));
-        viewsWithAborts.put(index.baseOffset(), committedView);
-        writeTimelineFile(log, committedView);
+        putView(
+            index.baseOffset(),
+            view.isStored() ? CommittedFile.write(log, committedView) : committedView);
       }
     }
     builtEndOffset = Math.max(builtEndOffset, index.nextOffset());
-  }
-
-  private static void writeTimelineFile(LogSnapshot log, SegmentView committedView) {
-    try {
-      CommittedFile.write(log, committedView);
-    } catch (IOException e) {
-      IndexFiles.logWriteFailure(committedView.file().path(), e);
-    }
   }
 
   private static SegmentView withPackedTimeline(SegmentView view) {
@@ -283,15 +319,39 @@ final class ReadCommittedTimelines {
   }
 
   private TimelineSearch createSearch(LogSnapshot log) {
-    List<SegmentView> views = new ArrayList<>();
-    for (SegmentView view : log.views()) {
-      SegmentIndex index = view.index();
-      if (index.nextOffset() > log.logStartOffset()
-          && index.baseOffset() < log.lastStableOffset()) {
-        views.add(selectCommittedView(view));
-      }
+    int first = 0;
+    int last = log.segmentCount() - 1;
+    while (first <= last && log.segment(first).index().nextOffset() <= log.firstOffset()) {
+      first++;
     }
-    return TimelineSearch.of(views, log.logStartOffset());
+    while (last >= first && log.segment(last).index().baseOffset() >= log.lastStableOffset()) {
+      last--;
+    }
+    return last < first
+        ? TimelineSearch.of(List.of(), log.firstOffset())
+        : new TimelineSearch(
+            stableTable(log, first, last),
+            selectCommittedView(log.segment(last)),
+            log.firstOffset());
+  }
+
+  /** Returns the committed views of the segments {@code [from, to)}, which are fully stable. */
+  private SegmentTable stableTable(LogSnapshot log, int from, int to) {
+    if (viewsWithAborts.isEmpty() && from == 0 && to == log.segmentCount() - 1) {
+      cachedTable = null;
+      return log.sealedTable();
+    }
+    CachedTable cached = cachedTable;
+    if (cached == null
+        || cached.source != log.sealedTable()
+        || cached.from != from
+        || cached.to != to) {
+      List<SegmentView> views =
+          log.views().subList(from, to).stream().map(this::selectCommittedView).toList();
+      cached = new CachedTable(log.sealedTable(), from, to, new SegmentTable(views));
+      cachedTable = cached;
+    }
+    return cached.views;
   }
 
   private SegmentView selectCommittedView(SegmentView view) {
@@ -303,9 +363,12 @@ final class ReadCommittedTimelines {
 
   /** Trims the first segment's timeline to the log start. */
   private void trimToLogStart(LogSnapshot log) {
-    long start = log.logStartOffset();
+    long start = log.firstOffset();
     long firstBaseOffset = log.segment(0).index().baseOffset();
-    viewsWithAborts.keySet().removeIf(base -> base < firstBaseOffset);
+    viewsWithAborts.headMap(firstBaseOffset).clear();
+    if (growingSegment != null && growingSegment.baseOffset < firstBaseOffset) {
+      growingSegment = null;
+    }
     for (SegmentView view : log.views()) {
       if (view.index().nextOffset() > start) {
         trimToLogStart(log, view.index().baseOffset());
@@ -326,20 +389,22 @@ final class ReadCommittedTimelines {
                   new SegmentView(
                       committedView.file(),
                       committedView.index(),
-                      Optional.of(trimmed.packedIntoOnePart())))
-          .ifPresent(view -> viewsWithAborts.put(baseOffset, view));
+                      new TimelineSlot(
+                          Optional.of(trimmed.packedIntoOnePart()),
+                          committedView.slot().committedFile())))
+          .ifPresent(view -> putView(baseOffset, view));
     }
     GrowingSegment segment = growingSegment;
     if (segment != null && segment.baseOffset == baseOffset) {
       trim(log, segment.timeline.build())
           .ifPresent(trimmed -> segment.timeline = new SegmentTimelineBuilder(trimmed));
-      builtEndOffset = Math.max(builtEndOffset, log.logStartOffset());
+      builtEndOffset = Math.max(builtEndOffset, log.firstOffset());
     }
   }
 
   /** Returns the trimmed timeline, or empty if it has no records below the log start. */
   private static Optional<SegmentTimeline> trim(LogSnapshot log, SegmentTimeline timeline) {
-    long start = log.logStartOffset();
+    long start = log.firstOffset();
     TimelineHit first = new TimelineHit();
     if (!timeline.first(first) || first.offset() >= start) {
       return Optional.empty();

@@ -33,6 +33,10 @@ final class UnreplicatedPrefixTracker {
     return changed;
   }
 
+  boolean isLeaderLogStartKnown() {
+    return startOffset != UNKNOWN;
+  }
+
   /**
    * Sets {@code upperBoundMs} as an exclusive upper bound on the timestamps of all records below
    * {@code endOffset}. The new bound replaces the current one only if it covers more offsets, or if

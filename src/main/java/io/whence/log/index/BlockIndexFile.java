@@ -90,8 +90,12 @@ public final class BlockIndexFile {
 
   /** Writes an index durably and returns its checksum. */
   public int write(SegmentIndex index) throws IOException {
+    return write(index, AtomicFile.Sync.DURABLE);
+  }
+
+  public int write(SegmentIndex index, AtomicFile.Sync sync) throws IOException {
     byte[] bytes = encode(index, key);
-    new AtomicFile(path).write(bytes);
+    new AtomicFile(path).write(bytes, sync);
     return crcOf(bytes);
   }
 

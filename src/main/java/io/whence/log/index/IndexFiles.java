@@ -25,14 +25,7 @@ import java.util.OptionalLong;
  * timeline}. A <i>complete</i> timeline lists every record. A smaller, <i>lookup-only</i> timeline
  * may omit records that can never be the result of a timestamp lookup.
  */
-public final class IndexFiles {
-  /**
-   * The size of a timeline that has not been read is estimated as this many bytes per record, plus
-   * {@link #ESTIMATED_OVERHEAD_BYTES}.
-   */
-  private static final int ESTIMATED_RECORD_BYTES = 2;
-
-  private static final int ESTIMATED_OVERHEAD_BYTES = 1024;
+public final class IndexFiles extends StoredTimeline {
 
   /**
    * Guards the files. A thread that also needs the log's lock must acquire the log's lock first.
@@ -56,23 +49,13 @@ public final class IndexFiles {
   @GuardedBy("lock")
   private boolean writesDisabled;
 
-  private volatile long timelineMemoryBytes;
-  private volatile long lookupMemoryBytes;
-
-  /** Whether {@link #timelineMemoryBytes} is known to be the size of the complete timeline. */
-  private volatile boolean isCompleteSizeKnown;
-
-  private volatile boolean upgradeFailed;
-  private volatile boolean hasTimelineFile;
-  private volatile boolean timelineUnreadable;
-  private volatile long suspendedUntilPass;
-
   private IndexFiles(
       SegmentFile log,
       SegmentIndex summary,
       BlocksSummary blocks,
       BlockIndexFile file,
       LogMemory memory) {
+    super(summary.timestamps().recordCount());
     this.log = log;
     this.summary = summary.withBlocks(BlockIndex.NONE).withTransactions(List.of());
     this.hasTransactions = !summary.transactions().isEmpty();
@@ -80,13 +63,6 @@ public final class IndexFiles {
     this.key = file.key();
     this.memory = memory;
     this.blockIndexPath = file.path();
-
-    this.timelineMemoryBytes = estimatedBytes();
-    this.lookupMemoryBytes = estimatedBytes();
-  }
-
-  private long estimatedBytes() {
-    return ESTIMATED_OVERHEAD_BYTES + ESTIMATED_RECORD_BYTES * summary.timestamps().recordCount();
   }
 
   /**
@@ -106,9 +82,7 @@ public final class IndexFiles {
    * its lookup-only form.
    */
   public IndexFiles withTimeline(long memoryBytes, long lookupBytes) {
-    timelineMemoryBytes = memoryBytes;
-    lookupMemoryBytes = lookupBytes;
-    hasTimelineFile = true;
+    setStored(memoryBytes, lookupBytes);
     return this;
   }
 
@@ -140,64 +114,6 @@ public final class IndexFiles {
 
   public BlocksSummary blocks() {
     return blocks;
-  }
-
-  /** Returns the memory size of the stored timeline, or an estimate. */
-  public long timelineMemoryBytes() {
-    return timelineMemoryBytes;
-  }
-
-  /**
-   * Returns the memory size of the smaller, lookup-only timeline ({@link
-   * SegmentTimeline#forLookups}), or an estimate.
-   */
-  public long lookupMemoryBytes() {
-    return lookupMemoryBytes;
-  }
-
-  /** Returns the memory size of the result of {@link #readCompleteTimeline}, or an estimate. */
-  public long completeMemoryBytes() {
-    return isCompleteSizeKnown || timelineMemoryBytes > lookupMemoryBytes
-        ? timelineMemoryBytes
-        : estimatedBytes();
-  }
-
-  /**
-   * Returns whether corruption prevented upgrading an incomplete stored timeline (one that omits
-   * some records) to a complete one. The upgrade is then not retried.
-   */
-  public boolean hasUpgradeFailed() {
-    return upgradeFailed;
-  }
-
-  public void setUpgradeFailed() {
-    upgradeFailed = true;
-  }
-
-  /** Returns whether the timeline file is known to exist. Otherwise, loading needs a log scan. */
-  public boolean hasTimelineFile() {
-    return hasTimelineFile;
-  }
-
-  /** Returns whether loading has failed permanently, for example because the log is corrupt. */
-  public boolean isTimelineUnreadable() {
-    return timelineUnreadable;
-  }
-
-  public void setTimelineUnreadable() {
-    timelineUnreadable = true;
-  }
-
-  /**
-   * Suspends loading of the timeline after a transient failure. The background task that preloads
-   * timelines numbers its passes over the segments, and tries again in pass {@code untilPass}.
-   */
-  public void suspendTimelineLoading(long untilPass) {
-    suspendedUntilPass = untilPass;
-  }
-
-  public boolean isTimelineLoadingSuspended(long pass) {
-    return pass < suspendedUntilPass;
   }
 
   BlockIndex readBlocks() {
@@ -247,13 +163,6 @@ public final class IndexFiles {
             .flatMap(TimelineFile.Contents::timeline)
             .filter(SegmentTimeline::isComplete)
             .orElseGet(this::upgrade));
-  }
-
-  private SegmentTimeline updateMemorySizes(SegmentTimeline timeline) {
-    timelineMemoryBytes = timeline.sizeInBytes();
-    lookupMemoryBytes = timeline.lookupSizeInBytes();
-    isCompleteSizeKnown = timeline.isComplete();
-    return timeline;
   }
 
   private SegmentTimeline upgrade() {
@@ -356,7 +265,7 @@ public final class IndexFiles {
         if (timeline.isPresent()) {
           new TimelineFile(timelinePath(blockIndexPath), key)
               .write(scanResult.index(), blocks, timeline.get(), summary.baseOffset());
-          hasTimelineFile = true;
+          setStored(timeline.get().sizeInBytes(), timeline.get().lookupSizeInBytes());
         }
       } catch (IOException e) {
         logWriteFailure(blockIndexPath, e);

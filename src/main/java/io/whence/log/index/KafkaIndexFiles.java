@@ -63,6 +63,14 @@ public final class KafkaIndexFiles {
     new AtomicFile(path).write(expected);
   }
 
+  /** Writes both files without fsync. */
+  public static void write(Path directory, SegmentIndex index) throws IOException {
+    new AtomicFile(SegmentNames.path(directory, index.baseOffset(), SegmentNames.OFFSET_INDEX))
+        .write(offsetIndex(index), AtomicFile.Sync.NONE);
+    new AtomicFile(SegmentNames.path(directory, index.baseOffset(), SegmentNames.TIME_INDEX))
+        .write(timeIndex(index), AtomicFile.Sync.NONE);
+  }
+
   static byte[] offsetIndex(SegmentIndex index) {
     BlockIndex blocks = index.blocks().load();
     ByteBuffer entries = ByteBuffer.allocate(blocks.blockCount() * OFFSET_ENTRY_BYTES);

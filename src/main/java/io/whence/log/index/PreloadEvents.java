@@ -39,4 +39,7 @@ public interface PreloadEvents {
 
   /** Called when missing or corrupt index files have been rebuilt from the log. */
   default void onIndexRebuilt(Path log) {}
+
+  /** Called when replicas have lost their oldest segments, because their summaries did not fit. */
+  default void onShrunk(int partitionCount, long summaryLimitBytes) {}
 }

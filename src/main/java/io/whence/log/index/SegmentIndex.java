@@ -30,6 +30,16 @@ public record SegmentIndex(
     long headerMaxOffset,
     long firstBatchMaxMs) {
 
+  /** The memory of a {@link TransactionEvent} and its list element. */
+  private static final int EVENT_BYTES = 40;
+
+  /** Estimates the memory of the blocks and transaction events, which is 0 once they are stored. */
+  public long pinnedBytes() {
+    return blocks instanceof BlockIndex inMemory
+        ? inMemory.sizeInBytes() + (long) EVENT_BYTES * transactions.size()
+        : 0;
+  }
+
   /** Returns whether all indexed bytes belong to readable batches. */
   public boolean isIntact() {
     return blocks.isIntact();

@@ -18,8 +18,8 @@ public interface TimelineBudget {
   boolean tryReserveAtStartup(long memoryBytes);
 
   /**
-   * Tries to reserve memory for a timeline that does not belong to a segment and is therefore never
-   * evicted. An example is the timeline that serves read_committed lookups in an archived log.
+   * Tries to reserve memory for a timeline that has no file and is therefore never evicted. An
+   * example is the timeline that serves read_committed lookups in an archived log.
    */
   default boolean reserve(long memoryBytes) {
     return tryReserveAtStartup(memoryBytes);
@@ -39,11 +39,25 @@ public interface TimelineBudget {
         : Optional.empty();
   }
 
+  /** Returns a sealer that keeps the indexes of active segments within this budget. */
+  default SegmentSealer sealer() {
+    return SegmentSealer.unlimited();
+  }
+
+  default long budgetBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Returns whether there is memory for the segment summaries that a backfill would add. */
+  default boolean allowsBackfill() {
+    return true;
+  }
+
   default PreloadEvents events() {
     return PreloadEvents.NOOP;
   }
 
-  /** Returns a warning for the operator if some timelines are not in memory. */
+  /** Returns a note for the operator if some timelines are not in memory. */
   default Optional<String> warning() {
     return Optional.empty();
   }

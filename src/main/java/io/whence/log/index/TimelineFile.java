@@ -122,7 +122,17 @@ public final class TimelineFile {
   public void write(
       SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline, long timelineStart)
       throws IOException {
-    new AtomicFile(path).write(encode(index, blocks, timeline, timelineStart));
+    write(index, blocks, timeline, timelineStart, AtomicFile.Sync.DURABLE);
+  }
+
+  public void write(
+      SegmentIndex index,
+      BlocksSummary blocks,
+      SegmentTimeline timeline,
+      long timelineStart,
+      AtomicFile.Sync sync)
+      throws IOException {
+    new AtomicFile(path).write(encode(index, blocks, timeline, timelineStart), sync);
     Files.deleteIfExists(upgradedFile().path);
   }
 

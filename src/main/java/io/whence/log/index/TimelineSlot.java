@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * affect a reader that already has the timeline. Thread-safe.
  */
 public final class TimelineSlot {
+  private final @Nullable StoredTimeline committedFile;
   private volatile @Nullable SegmentTimeline timeline;
   private volatile boolean loadRequested;
 
@@ -19,7 +20,17 @@ public final class TimelineSlot {
   private volatile long untrimmableOffset = -1;
 
   public TimelineSlot(Optional<SegmentTimeline> timeline) {
+    this(timeline, null);
+  }
+
+  public TimelineSlot(Optional<SegmentTimeline> timeline, @Nullable StoredTimeline committedFile) {
     this.timeline = timeline.orElse(null);
+    this.committedFile = committedFile;
+  }
+
+  /** Returns the file of a READ_COMMITTED timeline that can be evicted, and otherwise null. */
+  public @Nullable StoredTimeline committedFile() {
+    return committedFile;
   }
 
   public @Nullable SegmentTimeline timeline() {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.index.BatchStats;
+import io.whence.log.index.SegmentSealer;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.LogWatchers;
@@ -41,6 +42,13 @@ final class LogWriter {
   private @Nullable ErrorReason stopReason;
 
   private final LogWatchers watchers = new LogWatchers();
+  private final SegmentSealer sealer;
+  private final SegmentSealer.Account account;
+
+  /** Until the first append, the log may be unknown to the task that evicts timelines. */
+  @GuardedBy("lock")
+  private boolean hasAppended;
+
   private volatile LogSnapshot snapshot;
 
   LogWriter(Object lock, LogContext context, LeaderSegments segments) {
@@ -48,6 +56,8 @@ final class LogWriter {
     this.context = context;
     this.segments = segments;
     this.snapshot = segments.snapshot();
+    this.sealer = context.environment().memory().sealer();
+    this.account = sealer.register(this::sealIfRequested);
   }
 
   LogSnapshot snapshot() {
@@ -64,9 +74,13 @@ final class LogWriter {
     try {
       long nowMs = context.nowMs();
       EncodedBatch encoded = EncodedBatch.of(batch, context.config(), nowMs);
+      account.awaitCapacity();
       if (write(encoded, expectedBaseOffset, nowMs, future)) {
         startFlushing();
       }
+      sealer.schedule();
+    } catch (IOException e) {
+      future.completeExceptionally(StorageFailures.ofWrite(e, context.directory()));
     } catch (WhenceException e) {
       future.completeExceptionally(e);
     } finally {
@@ -93,6 +107,8 @@ final class LogWriter {
         segments
             .active()
             .append(encoded.assignOffsets(stats.baseOffset(), PartitionLog.LEADER_EPOCH), stats);
+        hasAppended = true;
+        reportMemory();
         return groupCommit.add(new OffsetRange(stats.baseOffset(), stats.lastOffset() + 1), future);
       } catch (IOException e) {
         throw StorageFailures.ofWrite(e, segments.active().file().path());
@@ -236,6 +252,38 @@ final class LogWriter {
     }
   }
 
+  /** The flush task completes any appends that the roll makes durable or fails. */
+  private void sealIfRequested(boolean roll) throws IOException {
+    synchronized (lock) {
+      if (stopReason != null) {
+        return;
+      }
+      try {
+        segments.truncateFailedTail();
+        LogSegment active = segments.active();
+        if (roll && !active.isEmpty()) {
+          active.flush();
+          roll();
+          if (!hasAppended) {
+            active.evictTimelineIfOverBudget(context.environment().memory());
+          }
+        }
+      } catch (IOException e) {
+        context.warn("could not seal a segment to limit the index memory: " + e);
+        throw e;
+      } finally {
+        publish();
+      }
+    }
+  }
+
+  /** Reports the log's index memory to the sealer. */
+  void reportMemory() {
+    synchronized (lock) {
+      account.update(segments.pinnedBytes(), segments.sealableBytes(), SegmentSealer.Work.NONE);
+    }
+  }
+
   boolean isStopped() {
     synchronized (lock) {
       return stopReason != null;
@@ -246,6 +294,7 @@ final class LogWriter {
   void stop(ErrorReason reason) throws IOException {
     synchronized (lock) {
       stopReason = reason;
+      account.close();
       awaitFlushes();
     }
   }
@@ -285,6 +334,7 @@ final class LogWriter {
   void publish() {
     synchronized (lock) {
       snapshot = segments.snapshot();
+      reportMemory();
     }
   }
 

@@ -48,6 +48,7 @@ public final class PartitionLog {
     this.segments = segments;
     this.writer = new LogWriter(lock, context, segments);
     this.compactor = new LogCompactor(lock, context, segments, writer);
+    writer.reportMemory();
   }
 
   public LogSnapshot snapshot() {

@@ -73,7 +73,9 @@ public final class PartitionLogLoader {
       throws IOException {
     LogContext context = new LogContext(directory, partition, config, environment);
     PartitionLogLoader loader = new PartitionLogLoader(context, recoveryPoint);
-    return new PartitionLog(context, loader.load(logStartOffset));
+    PartitionLog log = new PartitionLog(context, loader.load(logStartOffset));
+    environment.memory().sealer().sealToLimit();
+    return log;
   }
 
   private LeaderSegments load(long storedStartOffset) throws IOException {

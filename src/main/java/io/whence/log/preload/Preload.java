@@ -3,6 +3,7 @@ package io.whence.log.preload;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.LogStartTrim;
 import io.whence.log.index.PreloadEvents;
+import io.whence.log.index.SegmentSealer;
 import io.whence.log.index.TimelineBudget;
 import io.whence.log.index.TimelineSlot;
 import io.whence.log.preload.PreloadPlan.Candidate;
@@ -27,9 +28,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Keeps the {@linkplain SegmentTimeline timelines} of the newest segments of all sources in memory,
  * within a memory budget. A periodic background run, called a <i>pass</i>, computes a {@link
- * PreloadPlan} and then evicts and loads timelines accordingly. Appends and lookups never wait for
- * a pass. Invariant: after each pass, the timelines fit into the budget, unless the timelines of
- * the active segments alone exceed it. Thread-safe.
+ * PreloadPlan} and then evicts and loads timelines accordingly. Lookups never wait for a pass. A
+ * writer that uses up the plan's headroom evicts timelines itself, and the {@link SegmentSealer}
+ * limits the indexes that cannot be evicted. Invariant: the indexes fit into the budget, unless it
+ * is too small for {@link SegmentSealer#MIN_SEAL_BYTES} per log. Thread-safe.
  *
  * <p>A <i>complete</i> timeline describes every record. A <i>lookup-only</i> timeline is smaller,
  * and supports only timestamp lookups.
@@ -39,12 +41,16 @@ public final class Preload implements TimelineBudget {
   private static final int PROGRESS_STEPS = 20;
 
   /**
-   * A pass ends after this many loads, so that the next pass can plan with the current log sizes.
+   * A pass ends after this many loads, or an eighth of a large plan, so that the next pass can plan
+   * with the current log sizes.
    */
   private static final int LOADS_PER_PASS = 100;
 
   /** The number of passes to skip before retrying a load after a transient failure. */
   private static final int BACKOFF_PASSES = 5;
+
+  /** Keeps a tiny budget from causing a new plan for every append. */
+  private static final long MIN_GROWTH_BYTES = 16 << 10;
 
   private static final Duration MIN_PASS_INTERVAL = Duration.ofSeconds(1);
 
@@ -53,14 +59,16 @@ public final class Preload implements TimelineBudget {
 
   private final PreloadOptions options;
   private final PreloadEvents events;
+  private final SegmentSealer sealer;
+  private final SegmentSummaries summaries;
   private final List<PreloadSource> sources = new CopyOnWriteArrayList<>();
 
   /** The total size of the timelines that were loaded while their segments were being opened. */
   private final AtomicLong loadedAtOpenBytes = new AtomicLong();
 
   /**
-   * The total size of the timelines that are kept outside any segment, such as the READ_COMMITTED
-   * timelines of archives (broker log directories that are opened read-only).
+   * The total size of the timelines that have no file, such as the READ_COMMITTED timelines of
+   * archives (broker log directories that are opened read-only).
    */
   private final AtomicLong reservedBytes = new AtomicLong();
 
@@ -69,10 +77,41 @@ public final class Preload implements TimelineBudget {
   private volatile boolean stopped;
   private volatile PreloadStatus status;
 
-  public Preload(PreloadOptions options, PreloadEvents events) {
+  /** The sealer's {@linkplain SegmentSealer#grownBytes growth} and the time at the last plan. */
+  private volatile long plannedGrowthBytes;
+
+  private volatile long plannedAtMs = Long.MAX_VALUE;
+
+  private volatile boolean hasDeferredLoads;
+
+  /** Creates a budget. {@code background} runs the {@link SegmentSealer}. */
+  public Preload(PreloadOptions options, PreloadEvents events, Executor background) {
     this.options = options;
     this.events = events;
-    this.status = new PreloadStatus(false, 0, 0, 0, 0, 0, options.memoryBytes());
+    this.summaries = new SegmentSummaries(options.summaryBytes());
+    this.status =
+        new PreloadStatus(false, 0, 0, 0, 0, 0, options.memoryBytes(), 0, options.summaryBytes());
+    this.sealer =
+        new SegmentSealer(
+            options.pinnedLimitBytes(),
+            SegmentSealer.MIN_SEAL_BYTES,
+            background,
+            this::evictIfGrown);
+  }
+
+  @Override
+  public SegmentSealer sealer() {
+    return sealer;
+  }
+
+  @Override
+  public long budgetBytes() {
+    return options.memoryBytes();
+  }
+
+  @Override
+  public boolean allowsBackfill() {
+    return summaries.allowsBackfill();
   }
 
   @Override
@@ -103,32 +142,41 @@ public final class Preload implements TimelineBudget {
             + current.loadedBytes()
             + " bytes of whence.preload.memory="
             + current.budgetBytes()
-            + " are used. Raise the limit if it is exhausted");
+            + " are used. Results are exact either way");
   }
 
   /**
-   * Reserves memory for timelines in the order in which their segments are opened, regardless of
-   * their age. The next pass then evicts and loads timelines so that the newest ones are in memory.
+   * Allows only as much as the headroom in total, because a plan cannot evict from a log that is
+   * still opening. {@link #start} and the passes load the rest, newest first.
    */
   @Override
   public boolean tryReserveAtStartup(long memoryBytes) {
-    if (options.mode() != PreloadOptions.Mode.ALL) {
-      return false;
+    boolean isReserved = tryAdd(loadedAtOpenBytes, memoryBytes, options.headroomBytes());
+    if (!isReserved) {
+      hasDeferredLoads = true;
     }
-    if (loadedAtOpenBytes.addAndGet(memoryBytes) <= options.memoryBytes()) {
-      return true;
-    }
-    loadedAtOpenBytes.addAndGet(-memoryBytes);
-    return false;
+    return isReserved;
+  }
+
+  /** Returns whether a segment was opened without its timeline since {@link #start} last ran. */
+  public boolean hasDeferredLoads() {
+    return hasDeferredLoads;
   }
 
   @Override
   public boolean reserve(long memoryBytes) {
-    boolean isReserved = tryReserveAtStartup(memoryBytes);
-    if (isReserved) {
-      reservedBytes.addAndGet(memoryBytes);
+    return tryAdd(reservedBytes, memoryBytes, options.pinnedLimitBytes());
+  }
+
+  private boolean tryAdd(AtomicLong total, long bytes, long limit) {
+    if (options.mode() != PreloadOptions.Mode.ALL) {
+      return false;
     }
-    return isReserved;
+    if (total.addAndGet(bytes) <= limit) {
+      return true;
+    }
+    total.addAndGet(-bytes);
+    return false;
   }
 
   /** Adds a source after all its logs have opened. */
@@ -142,15 +190,42 @@ public final class Preload implements TimelineBudget {
    */
   public void start(Executor loader, int threads, long nowMs) throws InterruptedException {
     synchronized (passLock) {
-      PreloadPlan plan = createPlan(nowMs);
-      evict(plan);
-      new StartupLoad(plan.requiredAtStartup(options, nowMs)).run(loader, threads);
-      publishStatus(createPlan(nowMs), true);
+      hasDeferredLoads = false;
+      new StartupLoad(planAndEvict(nowMs).requiredAtStartup(options)).run(loader, threads);
+      publishStatus(planAndEvict(nowMs), true);
     }
   }
 
-  private PreloadPlan createPlan(long nowMs) {
-    return PreloadPlan.of(sources, options, reservedBytes.get(), nowMs);
+  @GuardedBy("passLock")
+  private PreloadPlan planAndEvict(long nowMs) {
+    plannedGrowthBytes = sealer.grownBytes();
+    plannedAtMs = nowMs;
+    int shrunk =
+        summaries.enforce(
+            sources.stream().flatMap(source -> source.preloadedLogs().stream()).toList());
+    if (shrunk > 0) {
+      events.onShrunk(shrunk, options.summaryBytes());
+    }
+    PreloadPlan plan =
+        PreloadPlan.of(sources, options, reservedBytes.get() + sealer.pinnedBytes(), nowMs);
+    evict(plan);
+    return plan;
+  }
+
+  /** Leaves half of the headroom for the appends that are about to run. */
+  private boolean hasOutgrownPlan() {
+    return sealer.grownBytes() - plannedGrowthBytes
+        > Math.max(MIN_GROWTH_BYTES, options.headroomBytes() / 2);
+  }
+
+  private void evictIfGrown() {
+    if (hasOutgrownPlan()) {
+      synchronized (passLock) {
+        if (hasOutgrownPlan()) {
+          publishStatus(planAndEvict(plannedAtMs), status.initialLoadFinished());
+        }
+      }
+    }
   }
 
   /** Loads the timelines that are required at startup on several threads, and reports progress. */
@@ -213,41 +288,45 @@ public final class Preload implements TimelineBudget {
     }
   }
 
-  /** Returns the time until the next pass. It is short while a timeline may need loading. */
+  /** Returns the time until the next pass. It is short while a lookup can request a timeline. */
   public Duration passInterval() {
     PreloadStatus last = status;
-    return ScanInterval.of(MIN_PASS_INTERVAL, last.unloadedCount() > 0 ? 0 : last.loadedCount());
+    boolean awaitsRequests = options.mode() == PreloadOptions.Mode.LAZY && last.unloadedCount() > 0;
+    return ScanInterval.of(
+        MIN_PASS_INTERVAL, awaitsRequests ? 0 : last.loadedCount() + last.unloadedCount());
   }
 
   /** Runs one pass, which may read files. Returns whether more timelines remain to be loaded. */
   public boolean runPass(long nowMs) {
+    sealer.schedule(); // Retries the failed work of idle logs.
+
     synchronized (passLock) {
       long pass = passCount.incrementAndGet();
       trimTimelines();
-      PreloadPlan plan = createPlan(nowMs);
-      evict(plan);
+      PreloadPlan plan = planAndEvict(nowMs);
       long usedBytes = plan.nonEvictableBytes() + loadedBytes(plan.toKeep());
-      int loads = 0;
+      int loadsLeft = Math.max(LOADS_PER_PASS, plan.toKeep().size() / 8);
       for (Candidate candidate : plan.toKeep()) {
-        if (!candidate.isLoaded() && mayLoad(candidate, pass, loads)) {
-          usedBytes += load(candidate, options.memoryBytes() - usedBytes);
-          loads++;
+        if (!candidate.isLoaded() && mayLoad(candidate, pass, loadsLeft)) {
+          usedBytes += load(candidate, options.plannedBytes() - usedBytes);
+          loadsLeft--;
         }
       }
       for (Candidate candidate : plan.toKeep()) {
-        if (candidate.needsUpgrade() && mayLoad(candidate, pass, loads)) {
-          usedBytes += upgradeToCompleteTimeline(candidate, options.memoryBytes() - usedBytes);
-          loads++;
+        if (candidate.needsUpgrade() && mayLoad(candidate, pass, loadsLeft)) {
+          usedBytes += upgradeToCompleteTimeline(candidate, options.plannedBytes() - usedBytes);
+          loadsLeft--;
         }
       }
       publishStatus(plan, status.initialLoadFinished());
-      return loads == LOADS_PER_PASS;
+      return loadsLeft == 0;
     }
   }
 
-  private boolean mayLoad(Candidate candidate, long pass, int loads) {
+  private boolean mayLoad(Candidate candidate, long pass, int loadsLeft) {
     return !stopped
-        && loads < LOADS_PER_PASS
+        && loadsLeft > 0
+        && !hasOutgrownPlan()
         && !candidate.files().isTimelineLoadingSuspended(pass);
   }
 
@@ -288,7 +367,7 @@ public final class Preload implements TimelineBudget {
   /** Loads a timeline if it fits into the free memory, and returns the number of bytes used. */
   private long load(Candidate candidate, long freeBytes) {
     try {
-      SegmentTimeline stored = candidate.files().readTimeline();
+      SegmentTimeline stored = candidate.read(false);
       boolean useLookupOnly = candidate.lookupOnly() || stored.sizeInBytes() > freeBytes;
       return install(candidate, useLookupOnly ? stored.forLookups() : stored, freeBytes);
     } catch (WhenceException e) {
@@ -303,7 +382,7 @@ public final class Preload implements TimelineBudget {
    */
   private long upgradeToCompleteTimeline(Candidate candidate, long freeBytes) {
     try {
-      return install(candidate, candidate.files().readCompleteTimeline(), freeBytes);
+      return install(candidate, candidate.read(true), freeBytes);
     } catch (WhenceException e) {
       reportFailure(candidate, e, candidate.files()::setUpgradeFailed);
       return 0;
@@ -341,10 +420,13 @@ public final class Preload implements TimelineBudget {
     long bytes = plan.nonEvictableBytes();
     for (List<Candidate> candidates : List.of(plan.toKeep(), plan.toEvict())) {
       for (Candidate candidate : candidates) {
+        bytes += candidate.view().slot().sizeInBytes();
+        if (candidate.isCommitted()) {
+          continue;
+        }
         if (candidate.isLoaded()) {
           loaded++;
           lookupOnly += candidate.lookupOnly() ? 1 : 0;
-          bytes += candidate.view().slot().sizeInBytes();
         } else {
           unloaded++;
           failed += candidate.files().isTimelineUnreadable() ? 1 : 0;
@@ -359,7 +441,9 @@ public final class Preload implements TimelineBudget {
             unloaded,
             failed,
             bytes,
-            options.memoryBytes());
+            options.memoryBytes(),
+            summaries.usedBytes(),
+            options.summaryBytes());
   }
 
   /** Prevents further loads. */

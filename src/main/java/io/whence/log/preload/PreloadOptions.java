@@ -4,13 +4,15 @@ package io.whence.log.preload;
  * Configures how {@linkplain io.whence.timeline.SegmentTimeline timelines} are preloaded into
  * memory. Immutable.
  *
- * @param memoryBytes the memory limit for all timelines, including those of active segments, which
- *     are always loaded
+ * @param memoryBytes the memory limit for all timelines, and for the other indexes of active
+ *     segments
  * @param recentMs defines which segments are recent in mode {@code RECENT}. A segment is recent if
  *     its largest timestamp is at most this many milliseconds older than the largest timestamp
  *     across all segments.
+ * @param summaryBytes the memory limit for {@link SegmentSummaries}
  */
-public record PreloadOptions(long memoryBytes, Mode mode, long recentMs) {
+public record PreloadOptions(long memoryBytes, Mode mode, long recentMs, long summaryBytes) {
+  private static final int HEADROOM_DIVISOR = 16;
 
   /** Which timelines are loaded. */
   public enum Mode {
@@ -27,5 +29,24 @@ public record PreloadOptions(long memoryBytes, Mode mode, long recentMs) {
       throw new IllegalArgumentException(
           "memoryBytes " + memoryBytes + ", recentMs " + recentMs + ": must not be negative");
     }
+  }
+
+  /** Sets no limit for the segment summaries. */
+  public PreloadOptions(long memoryBytes, Mode mode, long recentMs) {
+    this(memoryBytes, mode, recentMs, Long.MAX_VALUE);
+  }
+
+  /** Returns the part of the budget that a plan leaves free for growth until the next plan. */
+  long headroomBytes() {
+    return memoryBytes / HEADROOM_DIVISOR;
+  }
+
+  long plannedBytes() {
+    return memoryBytes - headroomBytes();
+  }
+
+  /** Returns the limit for active segments. The timelines without a file have the same limit. */
+  long pinnedLimitBytes() {
+    return memoryBytes / 2;
   }
 }

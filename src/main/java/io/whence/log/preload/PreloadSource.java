@@ -3,6 +3,7 @@ package io.whence.log.preload;
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * A source of topics, such as a Kafka cluster, whose {@linkplain io.whence.timeline.SegmentTimeline
@@ -18,6 +19,17 @@ public interface PreloadSource {
    *
    * @param trimFirstTimeline a callback that runs after each timeline load and trims the first
    *     segment's timeline to the log start offset
+   * @param shrink deletes up to the given number of the oldest segments if their records are also
+   *     available elsewhere, and returns whether it did
    */
-  record Log(TopicPartition partition, LogSnapshot snapshot, Runnable trimFirstTimeline) {}
+  record Log(
+      TopicPartition partition,
+      LogSnapshot snapshot,
+      Runnable trimFirstTimeline,
+      IntPredicate shrink) {
+    /** Describes a log that must keep all its segments. */
+    public Log(TopicPartition partition, LogSnapshot snapshot, Runnable trimFirstTimeline) {
+      this(partition, snapshot, trimFirstTimeline, count -> false);
+    }
+  }
 }

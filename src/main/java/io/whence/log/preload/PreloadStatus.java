@@ -11,6 +11,8 @@ package io.whence.log.preload;
  * @param unloadedCount the number of segments whose timeline is not in memory because it does not
  *     fit, was not requested, is waiting to be loaded or failed to load
  * @param failedCount the number of unloaded segments whose timeline could not be read
+ * @param loadedBytes the memory that counts toward the budget
+ * @param summaryBytes see {@link SegmentSummaries}
  */
 public record PreloadStatus(
     boolean initialLoadFinished,
@@ -19,4 +21,6 @@ public record PreloadStatus(
     int unloadedCount,
     int failedCount,
     long loadedBytes,
-    long budgetBytes) {}
+    long budgetBytes,
+    long summaryBytes,
+    long summaryLimitBytes) {}

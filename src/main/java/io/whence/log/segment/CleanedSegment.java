@@ -1,5 +1,6 @@
 package io.whence.log.segment;
 
+import io.whence.log.SegmentView;
 import io.whence.log.file.AtomicFile;
 import io.whence.log.file.SegmentFile;
 import io.whence.log.file.SegmentNames;
@@ -49,6 +50,30 @@ public final class CleanedSegment {
         context.writableFile(path),
         new SegmentIndexBuilder(
             baseOffset, context.config().getInt(LogSetting.INDEX_INTERVAL_BYTES)));
+  }
+
+  /**
+   * Copies a rolled segment from the batch at {@code baseOffset} on. The copy has a name of its
+   * own, so {@link #finishSwap} needs no {@link #commit}.
+   */
+  public static CleanedSegment copyFrom(LogContext context, SegmentView segment, long baseOffset)
+      throws IOException {
+    CleanedSegment copy = create(context, baseOffset);
+    try {
+      SealedBatches batches = new SealedBatches(segment, Cancellation.NONE);
+      while (batches.next()) {
+        if (batches.batch().baseOffset() >= baseOffset) {
+          copy.add(batches.batch().bytes());
+        }
+      }
+      copy.finish();
+      // Retention uses the modification time if a timestamp is in the future.
+      Files.setLastModifiedTime(copy.file.path(), Files.getLastModifiedTime(segment.file().path()));
+    } catch (IOException | RuntimeException e) {
+      copy.discard(e);
+      throw e;
+    }
+    return copy;
   }
 
   /**
@@ -125,7 +150,7 @@ public final class CleanedSegment {
    * Renames the file to {@code .log}. The replaced segments and their indexes must already have
    * been deleted.
    */
-  void finishSwap() throws IOException {
+  public void finishSwap() throws IOException {
     // Make the deletions durable first, or a crash could leave an old index next to the new file.
     AtomicFile.forceDirectory(directory);
     file.renameTo(path(SegmentNames.LOG));
@@ -143,7 +168,7 @@ public final class CleanedSegment {
     }
   }
 
-  void discard() throws IOException {
+  public void discard() throws IOException {
     file.closePermanently();
     Files.deleteIfExists(file.path());
   }

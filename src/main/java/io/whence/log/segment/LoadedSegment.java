@@ -49,6 +49,7 @@ public record LoadedSegment(
     }
     SegmentCheckpoint checkpoint =
         new SegmentCheckpoint(
+            context.directory(),
             file,
             baseOffset,
             size,

@@ -118,6 +118,11 @@ public final class LogSegment {
 
   /** Durably creates an empty segment. If this fails, the new file is deleted. */
   public static LogSegment create(LogContext context, long baseOffset) throws IOException {
+    return create(context, baseOffset, AtomicFile.Sync.DURABLE);
+  }
+
+  public static LogSegment create(LogContext context, long baseOffset, AtomicFile.Sync sync)
+      throws IOException {
     Path directory = context.directory();
     Path path = SegmentNames.path(directory, baseOffset, SegmentNames.LOG);
     deleteIndexes(directory, baseOffset);
@@ -125,8 +130,10 @@ public final class LogSegment {
     SegmentFile file = context.writableFile(path);
     try {
       Files.createFile(path);
-      file.force();
-      AtomicFile.forceDirectory(directory);
+      if (sync == AtomicFile.Sync.DURABLE) {
+        file.force();
+        AtomicFile.forceDirectory(directory);
+      }
     } catch (IOException e) {
       discard(file, e);
       throw e;
@@ -219,6 +226,11 @@ public final class LogSegment {
               file, current.index(), current.timeline().map(SegmentTimeline::packedIntoOnePart));
       builder.discardTimeline();
     }
+  }
+
+  /** Like {@link #closeForAppends}, but leaves the conversion to an {@link IndexWrite}. */
+  public void stopAppends() {
+    closedForAppends = true;
   }
 
   /** Returns whether the segment is closed for appends. */
@@ -330,21 +342,32 @@ public final class LogSegment {
    * because the next startup must scan it to report the corruption again.
    */
   public void writeCheckpoint() throws IOException {
-    SegmentIndex index = view().index();
-    if (!index.isIntact()) {
-      checkpoint = new Checkpoint(index.sizeBytes(), Optional.empty(), false, timelineStart);
-      return;
+    IndexWrite write = newIndexWrite();
+    write.writeFiles(AtomicFile.Sync.DURABLE);
+    checkpoint = write.checkpoint();
+  }
+
+  private IndexWrite newIndexWrite() {
+    return new IndexWrite(directory, indexIntervalBytes, view(), timelineStart, closedForAppends);
+  }
+
+  /** Prepares a checkpoint, or the sealing of a segment that is closed for appends. */
+  public IndexWrite beginIndexWrite() throws IOException {
+    flush();
+    return newIndexWrite();
+  }
+
+  /** Applies a write that has run, and returns whether it sealed the segment. */
+  public boolean finishIndexWrite(IndexWrite write, LogMemory memory) {
+    checkpoint = write.checkpoint();
+    if (!write.isFinal()) {
+      return false;
     }
-    BlocksSummary blocks = BlocksSummary.of(index.blocks().load(), indexFile().write(index));
-    // Write the timeline after the block index. If a crash leaves an outdated timeline file, the
-    // next startup brings the timeline up to date by reading the .log file.
-    Optional<SegmentTimeline> timeline = view().timeline();
-    if (timeline.isPresent()) {
-      TimelineFile.forLocalSegment(directory, baseOffset, indexIntervalBytes)
-          .write(index, blocks, timeline.get(), timelineStart);
+    if (timelineStart == checkpoint.timelineStart()) { // Otherwise it was trimmed meanwhile.
+      view = new SegmentView(file, view().index(), write.timeline());
     }
-    checkpoint =
-        new Checkpoint(index.sizeBytes(), Optional.of(blocks), timeline.isPresent(), timelineStart);
+    closeForAppends();
+    return releaseBlockIndex(memory);
   }
 
   private BlockIndexFile indexFile() {
@@ -400,7 +423,7 @@ public final class LogSegment {
    */
   public void evictTimelineIfOverBudget(LogMemory memory) {
     TimelineSlot slot = view().slot();
-    if (checkpoint.hasTimeline() && !memory.timelines().tryReserveAtStartup(slot.sizeInBytes())) {
+    if (view().isStored() && !memory.timelines().tryReserveAtStartup(slot.sizeInBytes())) {
       slot.set(Optional.empty());
     }
   }

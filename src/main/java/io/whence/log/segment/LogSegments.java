@@ -25,6 +25,9 @@ public abstract class LogSegments {
    */
   private @Nullable SegmentTable sealedTable;
 
+  /** Cached like {@link #sealedTable}. */
+  private @Nullable List<LogSegment> unstored;
+
   protected LogSegments(List<LogSegment> segments, long logStartOffset) {
     this.segments = new ArrayList<>(segments);
     this.logStartOffset = logStartOffset;
@@ -55,6 +58,29 @@ public abstract class LogSegments {
    */
   public final void invalidateSealedTable() {
     sealedTable = null;
+    unstored = null;
+  }
+
+  /** Returns the rolled segments whose indexes are only in memory. */
+  public final List<LogSegment> unstored() {
+    if (unstored == null) {
+      unstored = sealed().stream().filter(segment -> !segment.view().isStored()).toList();
+    }
+    return unstored;
+  }
+
+  /** Estimates the index memory that cannot be evicted. */
+  public final long pinnedBytes() {
+    long bytes = active().view().pinnedBytes();
+    for (LogSegment segment : unstored()) {
+      bytes += segment.view().pinnedBytes();
+    }
+    return bytes;
+  }
+
+  /** Estimates the index memory that sealing the active segment would make evictable. */
+  public final long sealableBytes() {
+    return active().isEmpty() ? 0 : active().view().pinnedBytes();
   }
 
   /**

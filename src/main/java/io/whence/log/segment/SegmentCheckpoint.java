@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -56,13 +55,14 @@ final class SegmentCheckpoint {
    * @param logStartOffset the earliest offset that a client may read, inclusive
    */
   SegmentCheckpoint(
+      Path directory,
       SegmentFile log,
       long baseOffset,
       long logBytes,
       long logStartOffset,
       int indexIntervalBytes) {
     this.log = log;
-    this.directory = Objects.requireNonNull(log.path().getParent(), "a segment has a directory");
+    this.directory = directory;
     this.baseOffset = baseOffset;
     this.logBytes = logBytes;
     this.logStartOffset = logStartOffset;

@@ -44,7 +44,7 @@ public final class SegmentCleaner {
    * @return the number of removed records
    */
   public static long compact(
-      List<LogSegment> sealed,
+      Iterable<LogSegment> sealed,
       LogConfig config,
       RecordRetentionFilter filter,
       Cancellation cancellation,

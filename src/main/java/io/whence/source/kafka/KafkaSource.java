@@ -178,13 +178,17 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public List<Log> preloadedLogs() {
-    return components.topics.partitions().stream()
+    return components
+        .topics
+        .openReplicas()
         .map(
             partition ->
                 new Log(
                     partition.partition(),
                     partition.log().snapshot(),
-                    partition.log()::trimLoadedTimeline))
+                    partition.log()::trimLoadedTimeline,
+                    // The brokers cannot serve event times.
+                    count -> partition.hasRecordTimestamps() && partition.log().shrink(count)))
         .toList();
   }
 

@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +151,11 @@ final class KafkaTopicCache implements Indexer.Topics {
   /** Returns a replica that was released, but is still open for running requests. */
   Optional<FollowedPartition> released(TopicPartition partition) {
     return released.find(partition);
+  }
+
+  /** Returns all replicas that use memory, including the released ones. */
+  Stream<FollowedPartition> openReplicas() {
+    return Stream.concat(partitions().stream(), released.all().stream()).distinct();
   }
 
   boolean hasReleased() {

@@ -5,6 +5,7 @@ import io.whence.kafka.Deadline;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
+import io.whence.log.segment.LogSetting;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -33,7 +34,12 @@ import java.util.stream.Stream;
  * KafkaTopicCache}.
  */
 final class ReplicaStore {
-  private static final LogConfig LOG_CONFIG = LogConfig.of(Map.of());
+  /**
+   * Larger segments would slow down lookups from disk, which read a segment's whole block index.
+   */
+  private static final LogConfig LOG_CONFIG =
+      LogConfig.of(Map.of(LogSetting.SEGMENT_BYTES.key(), String.valueOf(8 << 20)));
+
   private static final int CLOSING_THREADS = 8;
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);

@@ -45,7 +45,7 @@ class PreloadAfterTrimTest extends PreloadFixture {
     assertThat(loadedBases(log)).hasSize(1);
     log.snapshot().views().get(0).slot().requestLoad();
     boolean[] calledBefore = {false};
-    Preload preload = new Preload(loadAllOptions(1 << 20), PreloadEvents.NOOP);
+    Preload preload = new Preload(loadAllOptions(1 << 20), PreloadEvents.NOOP, Runnable::run);
     preload.add(
         new PreloadSource() {
           @Override

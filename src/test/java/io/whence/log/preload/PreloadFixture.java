@@ -93,7 +93,7 @@ abstract class PreloadFixture {
   }
 
   Preload open(PreloadOptions options, long nowMs) throws InterruptedException {
-    Preload preload = new Preload(options, new Listener());
+    Preload preload = new Preload(options, new Listener(), Runnable::run);
     for (LeaderLogFixture log : logs) {
       log.memory = new LogMemory(new BlockIndexCache(0), preload);
       log.load();
@@ -125,6 +125,18 @@ abstract class PreloadFixture {
         .filter(SegmentInfo::preloaded)
         .mapToLong(SegmentInfo::timelineBytes)
         .sum();
+  }
+
+  long activeBlockIndexBytes() {
+    return logs.stream()
+        .flatMap(log -> log.snapshot().views().stream())
+        .mapToLong(view -> view.index().pinnedBytes())
+        .sum();
+  }
+
+  /** Returns the budget that leaves exactly this much for timelines. */
+  long budgetForTimelines(long bytes) {
+    return (bytes + activeBlockIndexBytes()) * 16 / 15;
   }
 
   void closeAll() {

@@ -39,7 +39,7 @@ class PreloadTest extends PreloadFixture {
     assertThat(status.initialLoadFinished()).isTrue();
     assertThat(status.loadedCount()).isEqualTo(30);
     assertThat(status.unloadedCount()).isZero();
-    assertThat(status.loadedBytes()).isEqualTo(bytesInMemory(logs));
+    assertThat(status.loadedBytes()).isEqualTo(bytesInMemory(logs) + activeBlockIndexBytes());
     assertThat(preload.warning()).isEmpty();
     assertThat(events).contains("progressed s 29/29").hasSizeLessThan(40);
     log.disk.resetReadBytes();
@@ -57,7 +57,7 @@ class PreloadTest extends PreloadFixture {
     long budget = bytesInMemory(logs) - 4 * timelineBytes;
     closeAll();
 
-    Preload preload = open(loadAllOptions(budget));
+    Preload preload = open(loadAllOptions(budgetForTimelines(budget)));
 
     assertThat(loadedBases(newer)).isEqualTo(newer.baseOffsets());
     List<Long> bases = older.baseOffsets();
@@ -78,7 +78,7 @@ class PreloadTest extends PreloadFixture {
     open(loadAllOptions(1 << 20));
     long neededBytes = bytesInMemory(logs);
     closeAll();
-    Preload preload = open(loadAllOptions(neededBytes));
+    Preload preload = open(loadAllOptions(budgetForTimelines(neededBytes)));
     List<Long> before = loadedBases(log);
     assertThat(before).hasSize(10);
 

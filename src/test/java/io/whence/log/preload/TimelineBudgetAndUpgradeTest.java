@@ -81,7 +81,7 @@ class TimelineBudgetAndUpgradeTest extends PreloadFixture {
             + all.subList(3, SEGMENTS).stream().mapToLong(SegmentTimeline::sizeInBytes).sum();
     closeAll();
 
-    Preload preload = open(loadAllOptions(budget));
+    Preload preload = open(loadAllOptions(budgetForTimelines(budget)));
 
     assertThat(bytesInMemory(logs)).isEqualTo(budget);
     assertTimestampLookupsInMemory(log);
@@ -110,7 +110,7 @@ class TimelineBudgetAndUpgradeTest extends PreloadFixture {
     long budget = bytesInMemory(logs) - 1;
     closeAll();
     closedLog("b", 1, 1000);
-    Preload preload = open(loadAllOptions(budget));
+    Preload preload = open(loadAllOptions(budgetForTimelines(budget)));
     assertThat(offsetOrigins(log)).contains(Origin.LOG_SCAN);
 
     logs.remove(1).close();

@@ -51,7 +51,8 @@ public final class BackfillPlanner {
   private final Map<FollowedPartition, Retry> retries = new ConcurrentHashMap<>();
 
   /** The inputs of a partition's check. The partition is checked again when any of them changes. */
-  private record BackfillInputs(long requestedMs, int truncationCount, boolean limitReached) {}
+  private record BackfillInputs(
+      long requestedMs, int truncationCount, int shrinkCount, boolean limitReached) {}
 
   private enum Result {
     /** A backfill is needed, and its start offset is known. */
@@ -87,7 +88,8 @@ public final class BackfillPlanner {
     return new BackfillInputs(
         indexDemand.requestedMs(topic),
         partition.truncationCount(),
-        indexDemand.isBackfillLimitReached(topic));
+        partition.log().shrinkCount(),
+        indexDemand.isBackfillLimitReached(topic) || !partition.log().hasMemoryForBackfill());
   }
 
   /** Returns whether the partition may still lack records that should be indexed. */

@@ -281,6 +281,13 @@ public final class Indexer {
                     ("%s: the backfill stopped at whence.kafka.%s.max-backfill, so the brokers serve"
                             + " older times; to index them, run whence index start")
                         .formatted(topic, source)));
+    if (topics.partitions().stream()
+        .anyMatch(replica -> !replica.log().hasMemoryForBackfill() && isBackfillBlocked(replica))) {
+      warnings.add(
+          ("the heap is too small for more index segments, so the brokers serve older times; add"
+                  + " heap or nodes, or lower whence.kafka.%s.index-retention")
+              .formatted(source));
+    }
     return warnings;
   }
 

@@ -1,0 +1,282 @@
+package io.whence.log.index;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the <i>pinned</i> index memory of all writable logs: the indexes that cannot be evicted,
+ * because their segments are active or not yet stored. Near the limit, it seals the largest active
+ * segment in the background. At the limit, writers do that work before they may append, so they
+ * cannot outrun it.
+ *
+ * <p>The same background task runs the logs' other slow file work. Thread-safe.
+ */
+public final class SegmentSealer {
+  /** Sealing a smaller index would create more segments than the saved memory is worth. */
+  public static final long MIN_SEAL_BYTES = 16 << 10;
+
+  /**
+   * Background sealing starts this fraction below the limit. No single index may exceed this
+   * fraction either, because packing it needs several times its size.
+   */
+  private static final int MARGIN_DIVISOR = 8;
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
+  /** Held while a log is maintained, and taken before that log's locks. */
+  private final ReentrantLock workLock = new ReentrantLock(true);
+
+  private final long limitBytes;
+  private final long minSealBytes;
+  private final Executor background;
+  private final Runnable beforeAppend;
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final AtomicLong pinnedBytes = new AtomicLong();
+  private final AtomicLong grownBytes = new AtomicLong();
+  private final AtomicInteger logCount = new AtomicInteger();
+
+  @GuardedBy("this")
+  private final Set<Account> urgent = new LinkedHashSet<>();
+
+  @GuardedBy("this")
+  private final Set<Account> sealable = new LinkedHashSet<>();
+
+  @GuardedBy("this")
+  private final Set<Account> routine = new LinkedHashSet<>();
+
+  /** The work that a log has pending. */
+  public enum Work {
+    NONE,
+    /** Work that frees no memory, such as a checkpoint. */
+    ROUTINE,
+    /** Storing the indexes of a segment that has been rolled. */
+    URGENT
+  }
+
+  /** A writable log. */
+  @FunctionalInterface
+  public interface Log {
+    /**
+     * Does the pending work, after rolling the active segment if {@code roll} is set.
+     *
+     * @throws IOException a failure that the log has already reported; the work is retried later
+     */
+    void maintain(boolean roll) throws IOException;
+  }
+
+  private record Task(Account account, boolean roll) {}
+
+  /** Creates a sealer. Writers run {@code beforeAppend} while they hold no log's lock. */
+  public SegmentSealer(
+      long limitBytes, long minSealBytes, Executor background, Runnable beforeAppend) {
+    this.limitBytes = limitBytes;
+    this.minSealBytes = minSealBytes;
+    this.background = background;
+    this.beforeAppend = beforeAppend;
+  }
+
+  /** Returns a sealer without a limit that works on the writer's thread. */
+  static SegmentSealer unlimited() {
+    return new SegmentSealer(Long.MAX_VALUE, Long.MAX_VALUE, Runnable::run, () -> {});
+  }
+
+  public Account register(Log log) {
+    logCount.incrementAndGet();
+    return new Account(log);
+  }
+
+  public long pinnedBytes() {
+    return pinnedBytes.get();
+  }
+
+  /** Returns the total index memory that the logs have ever added. It never decreases. */
+  public long grownBytes() {
+    return grownBytes.get();
+  }
+
+  public int logCount() {
+    return logCount.get();
+  }
+
+  /** Starts the background task if there is work. The caller must hold no log's lock. */
+  public void schedule() {
+    if (!scheduled.get() && nextTask(true) != null && scheduled.compareAndSet(false, true)) {
+      background.execute(this::runAll);
+    }
+  }
+
+  /**
+   * Seals segments on this thread while the limit is exceeded. The caller must hold no log's lock.
+   */
+  public void sealToLimit() {
+    while (nextTask(false) != null) {
+      runNext(false);
+    }
+  }
+
+  private void runAll() {
+    try {
+      while (runNext(true)) {
+        // Each task releases the lock, so that a waiting writer can check the limit again.
+      }
+    } finally {
+      scheduled.set(false);
+    }
+    schedule(); // Work may have arrived just before the flag was cleared.
+  }
+
+  private boolean runNext(boolean inBackground) {
+    workLock.lock();
+    try {
+      Task task = nextTask(inBackground);
+      if (task != null) {
+        task.account.run(task.roll);
+      }
+      return task != null;
+    } finally {
+      workLock.unlock();
+    }
+  }
+
+  /** A writer gets only the tasks that free memory, and only while the limit is exceeded. */
+  private synchronized @Nullable Task nextTask(boolean inBackground) {
+    if (!inBackground && pinnedBytes() <= limitBytes) {
+      return null;
+    }
+    Account next = firstReady(urgent);
+    if (next != null) {
+      return new Task(next, next.isOversized());
+    }
+    next = pinnedBytes() > limitBytes - limitBytes / MARGIN_DIVISOR ? largestReady(sealable) : null;
+    if (next != null) {
+      return new Task(next, true);
+    }
+    next = inBackground ? firstReady(routine) : null;
+    return next == null ? null : new Task(next, false);
+  }
+
+  private static @Nullable Account firstReady(Set<Account> accounts) {
+    return accounts.isEmpty()
+        ? null
+        : accounts.stream().filter(Account::isReady).findFirst().orElse(null);
+  }
+
+  private static @Nullable Account largestReady(Set<Account> accounts) {
+    return accounts.stream()
+        .filter(Account::isReady)
+        .max(Comparator.comparingLong(account -> account.activeBytes))
+        .orElse(null);
+  }
+
+  /** One log's pinned memory and pending work. The sealer's monitor guards its fields. */
+  public final class Account {
+    private final Log log;
+    private long bytes;
+    private long activeBytes;
+
+    /** The largest value of {@code bytes} since the log was last maintained. */
+    private long peakBytes;
+
+    private boolean closed;
+    private @Nullable IOException failure;
+    private long retryNanos;
+
+    private Account(Log log) {
+      this.log = log;
+    }
+
+    /**
+     * Records the log's state. Call it under the log's lock, and {@link #schedule} afterwards.
+     *
+     * @param newBytes all pinned memory of the log
+     * @param newActiveBytes the part that sealing the active segment would make evictable
+     */
+    public void update(long newBytes, long newActiveBytes, Work work) {
+      synchronized (SegmentSealer.this) {
+        if (closed) {
+          return;
+        }
+        pinnedBytes.addAndGet(newBytes - bytes);
+        grownBytes.addAndGet(Math.max(0, newBytes - peakBytes));
+        peakBytes = Math.max(peakBytes, newBytes);
+        bytes = newBytes;
+        activeBytes = newActiveBytes;
+        setMember(urgent, work == Work.URGENT || isOversized());
+        setMember(sealable, activeBytes > minSealBytes);
+        setMember(routine, work == Work.ROUTINE);
+      }
+    }
+
+    private void setMember(Set<Account> accounts, boolean isMember) {
+      if (isMember) {
+        accounts.add(this);
+      } else {
+        accounts.remove(this);
+      }
+    }
+
+    private boolean isOversized() {
+      return activeBytes > Math.max(minSealBytes, limitBytes / MARGIN_DIVISOR);
+    }
+
+    private boolean isReady() {
+      return failure == null || System.nanoTime() - retryNanos >= 0;
+    }
+
+    /**
+     * Makes memory available for an append. The caller must hold no log's lock.
+     *
+     * @throws IOException if the limit is still exceeded and this log cannot store its indexes
+     */
+    public void awaitCapacity() throws IOException {
+      sealToLimit();
+      beforeAppend.run();
+      synchronized (SegmentSealer.this) {
+        if (failure != null && !isReady() && pinnedBytes() > limitBytes) {
+          throw failure;
+        }
+      }
+    }
+
+    private void run(boolean roll) {
+      synchronized (SegmentSealer.this) {
+        failure = null;
+        update(bytes, 0, Work.NONE); // The log reports what remains, unless it is unusable.
+      }
+      try {
+        log.maintain(roll);
+      } catch (IOException e) {
+
+        synchronized (SegmentSealer.this) {
+          failure = e;
+          retryNanos = System.nanoTime() + RETRY_DELAY.toNanos();
+          update(bytes, activeBytes, Work.URGENT);
+        }
+      }
+      synchronized (SegmentSealer.this) {
+        peakBytes = bytes;
+      }
+    }
+
+    /** Removes the log from the sealer. Idempotent. */
+    public void close() {
+      synchronized (SegmentSealer.this) {
+        if (!closed) {
+          update(0, 0, Work.NONE);
+          closed = true;
+          logCount.decrementAndGet();
+        }
+      }
+    }
+  }
+}
