@@ -39,6 +39,7 @@ final class RandomQueries {
   private final TreeSet<Long> targets = new TreeSet<>();
   private final PositionResult fromMemory = new PositionResult();
 
+  private boolean requiresMemory = true;
   private long queryCount;
 
   RandomQueries(LogSnapshot snapshot, BruteForce oracle, RandomLog log, long seed) {
@@ -46,6 +47,12 @@ final class RandomQueries {
     this.oracle = oracle;
     this.log = log;
     this.random = new Random(~seed);
+  }
+
+  /** Accepts lookups that need a file, for a log whose timelines exceed the memory budget. */
+  RandomQueries withEvictedTimelines() {
+    requiresMemory = false;
+    return this;
   }
 
   /** Runs all queries and returns their number. */
@@ -126,9 +133,11 @@ final class RandomQueries {
     boolean inMemory = resolver.resolveFromMemory(snapshot, position, isolation, fromMemory);
     boolean expectedInMemory =
         snapshot.timelines(isolation) != null || position instanceof Position.Latest;
-    assertThat(inMemory)
-        .as("all timelines are in memory: %s %s", position, isolation)
-        .isEqualTo(expectedInMemory);
+    if (requiresMemory) {
+      assertThat(inMemory)
+          .as("all timelines are in memory: %s %s", position, isolation)
+          .isEqualTo(expectedInMemory);
+    }
     if (inMemory) {
       Resolution memoryResult = fromMemory.toResolution();
       assertThat(memoryResult.origin()).isEqualTo(Origin.MEMORY);

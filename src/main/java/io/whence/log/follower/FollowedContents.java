@@ -324,8 +324,8 @@ final class FollowedContents {
   }
 
   /**
-   * Installs a compacted segment. {@code committedView} is its READ_COMMITTED view, if that differs
-   * from its READ_UNCOMMITTED view.
+   * Installs a compacted or trimmed segment. {@code committedView} is its READ_COMMITTED view, if
+   * that differs from its READ_UNCOMMITTED view.
    */
   void replace(List<LogSegment> old, LogSegment replacement, Optional<SegmentView> committedView) {
     for (LogSegment segment : old) {
@@ -337,6 +337,9 @@ final class FollowedContents {
       }
     }
     segments.replace(old, replacement);
+    if (replacement.baseOffset() > old.get(0).baseOffset()) {
+      transactions.forgetAbortedBelow(replacement.baseOffset());
+    }
     committedTimelines.replace(
         old.stream().map(LogSegment::baseOffset).toList(), replacement.view(), committedView);
   }

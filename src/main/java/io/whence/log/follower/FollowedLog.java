@@ -112,7 +112,7 @@ public final class FollowedLog {
     LogContext context = new LogContext(directory, partition, config, environment);
     FollowedLog log = new FollowedLog(context, source, startOffset);
     log.publishIfUsable();
-    environment.memory().sealer().sealToLimit();
+    environment.memory().sealer().enforceLimit();
     return log;
   }
 
@@ -275,6 +275,7 @@ public final class FollowedLog {
         }
       }
     }
+    context.environment().memory().sealer().enforceLimit(); // A sealed segment may be active again.
   }
 
   /**

@@ -39,7 +39,7 @@ public final class SegmentSealer {
   private final long limitBytes;
   private final long minSealBytes;
   private final Executor background;
-  private final Runnable beforeAppend;
+  private final Runnable evictor;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong pinnedBytes = new AtomicLong();
   private final AtomicLong grownBytes = new AtomicLong();
@@ -76,13 +76,15 @@ public final class SegmentSealer {
 
   private record Task(Account account, boolean roll) {}
 
-  /** Creates a sealer. Writers run {@code beforeAppend} while they hold no log's lock. */
-  public SegmentSealer(
-      long limitBytes, long minSealBytes, Executor background, Runnable beforeAppend) {
+  /**
+   * Creates a sealer. {@code evictor} evicts timelines if the logs have grown. Writers run it while
+   * they hold no log's lock.
+   */
+  public SegmentSealer(long limitBytes, long minSealBytes, Executor background, Runnable evictor) {
     this.limitBytes = limitBytes;
     this.minSealBytes = minSealBytes;
     this.background = background;
-    this.beforeAppend = beforeAppend;
+    this.evictor = evictor;
   }
 
   /** Returns a sealer without a limit that works on the writer's thread. */
@@ -116,12 +118,14 @@ public final class SegmentSealer {
   }
 
   /**
-   * Seals segments on this thread while the limit is exceeded. The caller must hold no log's lock.
+   * Seals segments on this thread while the limit is exceeded, and then evicts timelines. The
+   * caller must hold no log's lock.
    */
-  public void sealToLimit() {
+  public void enforceLimit() {
     while (nextTask(false) != null) {
       runNext(false);
     }
+    evictor.run();
   }
 
   private void runAll() {
@@ -239,8 +243,7 @@ public final class SegmentSealer {
      * @throws IOException if the limit is still exceeded and this log cannot store its indexes
      */
     public void awaitCapacity() throws IOException {
-      sealToLimit();
-      beforeAppend.run();
+      enforceLimit();
       synchronized (SegmentSealer.this) {
         if (failure != null && !isReady() && pinnedBytes() > limitBytes) {
           throw failure;

@@ -74,7 +74,7 @@ public final class PartitionLogLoader {
     LogContext context = new LogContext(directory, partition, config, environment);
     PartitionLogLoader loader = new PartitionLogLoader(context, recoveryPoint);
     PartitionLog log = new PartitionLog(context, loader.load(logStartOffset));
-    environment.memory().sealer().sealToLimit();
+    environment.memory().sealer().enforceLimit();
     return log;
   }
 

@@ -102,6 +102,28 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
+  void embeddedLogWithLargeSegments_sealsEarlyAndKeepsItsNewestRecordsInMemory()
+      throws InterruptedException {
+    LeaderLogFixture log = LeaderLogFixture.open(directory.resolve("a"));
+    log.close();
+    logs.add(log);
+    Preload preload = open(loadAllOptions(60_000));
+    Random random = Seeds.random();
+    for (int batch = 0; batch < 60; batch++) {
+      log.append(random.longs(1000, batch * 5_000L, (batch + 1) * 5_000L).toArray());
+    }
+    preload.runPass(NOW_MS);
+
+    assertThat(bytesInMemory(logs) + activeBlockIndexBytes()).isLessThanOrEqualTo(60_000);
+    assertThat(log.snapshot().views())
+        .extracting(SegmentView::isFullyLoaded)
+        .startsWith(false)
+        .endsWith(true, true);
+    log.assertExact();
+    closeAll();
+  }
+
+  @Test
   void lazyMode_loadsTimeIndexOnlyAfterLookupNeedsIt() throws InterruptedException {
     LeaderLogFixture log = closedLog("a", 10, 1000);
 

@@ -1,7 +1,10 @@
 package io.whence.source.embedded;
 
 import io.whence.log.file.LogEvents;
+import io.whence.log.index.BlockIndexCache;
 import io.whence.log.index.LogMemory;
+import io.whence.log.index.SegmentSealer;
+import io.whence.log.index.TimelineBudget;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
@@ -46,6 +49,8 @@ final class AppendingServer {
    */
   public static void main(String[] args) throws IOException {
     ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
+    // Small enough to seal segments all the time.
+    SegmentSealer sealer = new SegmentSealer(9_000, 3_000, scheduler, () -> {});
     EmbeddedSource source =
         EmbeddedSource.open(
             "local",
@@ -58,7 +63,7 @@ final class AppendingServer {
                 Duration.ofMillis(30),
                 Duration.ofMillis(20),
                 LogEvents.NOOP,
-                LogMemory.defaults()));
+                new LogMemory(new BlockIndexCache(0), TimelineBudget.UNLIMITED, sealer)));
     if (source.topics().isEmpty()) {
       source.createTopic("large", 1, Map.of("segment.bytes", "100000", "retention.ms", "-1"));
     }

@@ -1,0 +1,102 @@
+package io.whence.resolve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderRecords;
+import io.whence.testkit.BudgetedReplicas;
+import io.whence.testkit.GeneratedPartition;
+import io.whence.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes replicas at random under a budget that forces constant sealing and eviction. */
+class BudgetedReplicaOracleTest {
+  private static final int PARTITIONS = 3;
+  private static final int BUDGET_BYTES = 200_000;
+  private static final int STEPS = 900;
+
+  @TempDir private Path directory;
+  private final Random random = Seeds.random();
+  private final Queue<Runnable> background = new ArrayDeque<>();
+  private final List<GeneratedPartition> leaders = new ArrayList<>();
+  private final List<TreeSet<Long>> compacted = new ArrayList<>();
+
+  @Test
+  void randomChanges_keepTheBudgetAndExactResults() throws IOException {
+    try (BudgetedReplicas replicas =
+        new BudgetedReplicas(directory, BUDGET_BYTES, background::add)) {
+      for (int partition = 0; partition < PARTITIONS; partition++) {
+        leaders.add(new GeneratedPartition(random.nextLong(), 60_000, partition > 0));
+        compacted.add(new TreeSet<>());
+        replicas.open(partition);
+      }
+      int maxUnloaded = 0;
+      for (int step = 1; step <= STEPS; step++) {
+        int partition = random.nextInt(PARTITIONS);
+        change(replicas, partition);
+        // A budget this small is checked after 16 KiB of growth, and exceeded by at most one
+        // append.
+        assertThat(replicas.indexBytes()).as("step %d", step).isLessThan(BUDGET_BYTES + (16 << 10));
+        maxUnloaded = Math.max(maxUnloaded, replicas.preload.status().unloadedCount());
+        if (step % 40 == 0) {
+          ReplicaOracle.assertExact(
+              replicas.log(partition), leaders.get(partition), compacted.get(partition), random);
+        }
+      }
+      assertThat(maxUnloaded).isPositive();
+      assertThat(replicas.warnings).isEmpty();
+    }
+  }
+
+  private void change(BudgetedReplicas replicas, int partition) throws IOException {
+    FollowedLog log = replicas.log(partition);
+    long start = log.firstOffset();
+    long stable = log.snapshot().lastStableOffset();
+    switch (random.nextInt(60)) {
+      case 0, 1 -> log.advanceLogStartOffset(start + random.nextLong(1 + (stable - start) / 2));
+      case 2 -> compact(log, compacted.get(partition));
+      case 3 -> {
+        log.close();
+        replicas.open(partition);
+      }
+      case 4 -> {
+        log.abandon();
+        compacted.get(partition).tailSet(replicas.open(partition).position().nextOffset()).clear();
+      }
+      case 5 -> {
+        log.truncateTo(Math.max(start + 500, stable - random.nextInt(2000)));
+        compacted.get(partition).tailSet(log.position().nextOffset()).clear();
+      }
+      case 6, 7, 8 -> replicas.runPasses();
+      case 9, 10, 11, 12 -> Optional.ofNullable(background.poll()).ifPresent(Runnable::run);
+      default -> leaders.get(partition).feed(log, 10 + random.nextInt(400));
+    }
+  }
+
+  private void compact(FollowedLog log, Set<Long> removed) throws IOException {
+    long stable = log.snapshot().lastStableOffset();
+    log.removeCompactedRecords(
+        new LeaderRecords() {
+          @Override
+          public boolean containsRecord(long offset, long timestampMs) {
+            return offset >= stable || random.nextInt(10) > 0 || !removed.add(offset);
+          }
+
+          @Override
+          public boolean isStillValid() {
+            return true;
+          }
+        });
+  }
+}
