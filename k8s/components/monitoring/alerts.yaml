@@ -85,13 +85,13 @@ spec:
             description: '{{ $labels.instance }}: {{ $value | humanizePercentage }} of {{ $labels.rpc }} results are errors.'
             runbook_url: 'docs/runbooks.md#whencepartitionsfail'
         - alert: WhenceIndexesNotInMemory
-          expr: 'whence_preload_segments_unloaded > 0'
+          expr: 'whence_preload_summary_bytes >= 0.75 * whence_preload_summary_limit_bytes or whence_preload_bytes > whence_preload_budget_bytes'
           for: 1h
           labels:
             severity: warning
           annotations:
-            summary: 'Some time indexes are not in memory'
-            description: '{{ $labels.instance }}: lookups in {{ $value }} segments read the log. Check whence.preload.memory.'
+            summary: 'The heap is too small for the number of segments or partitions'
+            description: '{{ $labels.instance }}: add heap or nodes, or index less.'
             runbook_url: 'docs/runbooks.md#whenceindexesnotinmemory'
         - alert: WhenceIndexesFail
           expr: 'increase(whence_preload_failures_total[1h]) > 0 or whence_preload_failures_total > 0 and on (job, instance) process_uptime_seconds < 3600'

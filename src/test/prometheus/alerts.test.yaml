@@ -102,3 +102,21 @@ tests:
               description: 'a: a leader of source prod truncated a partition.'
               runbook_url: docs/runbooks.md#whencekafkatruncated
       - {alertname: WhenceKafkaTruncated, eval_time: 16m, exp_alerts: []}
+  - name: segmentsOnDisk_raiseNoAlertUnlessTheHeapIsTooSmall
+    interval: 1m
+    input_series:
+      - {series: 'whence_preload_segments_unloaded{instance="normal"}', values: 5000x70}
+      - {series: 'whence_preload_bytes{instance="normal"}', values: 94x70}
+      - {series: 'whence_preload_budget_bytes{instance="normal"}', values: 100x70}
+      - {series: 'whence_preload_summary_bytes{instance="normal"}', values: 70x70}
+      - {series: 'whence_preload_summary_limit_bytes{instance="normal"}', values: 100x70}
+      - {series: 'whence_preload_summary_bytes{instance="segments"}', values: 80x70}
+      - {series: 'whence_preload_summary_limit_bytes{instance="segments"}', values: 100x70}
+      - {series: 'whence_preload_bytes{instance="partitions"}', values: 110x70}
+      - {series: 'whence_preload_budget_bytes{instance="partitions"}', values: 100x70}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing",instance!=""})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="WhenceIndexesNotInMemory",instance="segments"}', value: 1}
+          - {labels: '{alertname="WhenceIndexesNotInMemory",instance="partitions"}', value: 1}

@@ -2200,9 +2200,12 @@ type PreloadState struct {
 	// loaded.
 	UnloadedSegmentCount int32 `protobuf:"varint,2,opt,name=unloaded_segment_count,json=unloadedSegmentCount,proto3" json:"unloaded_segment_count,omitempty"`
 	// The memory used by the loaded indexes.
-	MemoryBytes   int64 `protobuf:"varint,3,opt,name=memory_bytes,json=memoryBytes,proto3" json:"memory_bytes,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	MemoryBytes int64 `protobuf:"varint,3,opt,name=memory_bytes,json=memoryBytes,proto3" json:"memory_bytes,omitempty"`
+	// The time from which every indexed record is in memory for timestamp lookups. Lookups of earlier
+	// times may read the disk. Unset if that holds for all times.
+	InMemoryFromMs *int64 `protobuf:"varint,4,opt,name=in_memory_from_ms,json=inMemoryFromMs,proto3,oneof" json:"in_memory_from_ms,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *PreloadState) Reset() {
@@ -2252,6 +2255,13 @@ func (x *PreloadState) GetUnloadedSegmentCount() int32 {
 func (x *PreloadState) GetMemoryBytes() int64 {
 	if x != nil {
 		return x.MemoryBytes
+	}
+	return 0
+}
+
+func (x *PreloadState) GetInMemoryFromMs() int64 {
+	if x != nil && x.InMemoryFromMs != nil {
+		return *x.InMemoryFromMs
 	}
 	return 0
 }
@@ -4082,11 +4092,13 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x16remaining_offset_count\x18\x04 \x01(\x03R\x14remainingOffsetCount\x12&\n" +
 	"\fremaining_ms\x18\x05 \x01(\x03H\x01R\vremainingMs\x88\x01\x01B\x13\n" +
 	"\x11_complete_from_msB\x0f\n" +
-	"\r_remaining_ms\"\x99\x01\n" +
+	"\r_remaining_ms\"\xdf\x01\n" +
 	"\fPreloadState\x120\n" +
 	"\x14loaded_segment_count\x18\x01 \x01(\x05R\x12loadedSegmentCount\x124\n" +
 	"\x16unloaded_segment_count\x18\x02 \x01(\x05R\x14unloadedSegmentCount\x12!\n" +
-	"\fmemory_bytes\x18\x03 \x01(\x03R\vmemoryBytes\"\xb4\x02\n" +
+	"\fmemory_bytes\x18\x03 \x01(\x03R\vmemoryBytes\x12.\n" +
+	"\x11in_memory_from_ms\x18\x04 \x01(\x03H\x00R\x0einMemoryFromMs\x88\x01\x01B\x14\n" +
+	"\x12_in_memory_from_ms\"\xb4\x02\n" +
 	"\x0fTimestampHealth\x12!\n" +
 	"\frecord_count\x18\x01 \x01(\x03R\vrecordCount\x126\n" +
 	"\x17without_timestamp_count\x18\x02 \x01(\x03R\x15withoutTimestampCount\x12-\n" +
@@ -4463,6 +4475,7 @@ func file_whence_v1_log_service_proto_init() {
 	file_whence_v1_log_service_proto_msgTypes[20].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[21].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[22].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[23].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[24].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[25].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[28].OneofWrappers = []any{}

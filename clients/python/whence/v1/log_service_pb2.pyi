@@ -399,14 +399,16 @@ class IndexStatus(_message.Message):
     def __init__(self, state: _Optional[_Union[IndexState, str]] = ..., complete_from_ms: _Optional[int] = ..., fetched_offset_count: _Optional[int] = ..., remaining_offset_count: _Optional[int] = ..., remaining_ms: _Optional[int] = ...) -> None: ...
 
 class PreloadState(_message.Message):
-    __slots__ = ("loaded_segment_count", "unloaded_segment_count", "memory_bytes")
+    __slots__ = ("loaded_segment_count", "unloaded_segment_count", "memory_bytes", "in_memory_from_ms")
     LOADED_SEGMENT_COUNT_FIELD_NUMBER: _ClassVar[int]
     UNLOADED_SEGMENT_COUNT_FIELD_NUMBER: _ClassVar[int]
     MEMORY_BYTES_FIELD_NUMBER: _ClassVar[int]
+    IN_MEMORY_FROM_MS_FIELD_NUMBER: _ClassVar[int]
     loaded_segment_count: int
     unloaded_segment_count: int
     memory_bytes: int
-    def __init__(self, loaded_segment_count: _Optional[int] = ..., unloaded_segment_count: _Optional[int] = ..., memory_bytes: _Optional[int] = ...) -> None: ...
+    in_memory_from_ms: int
+    def __init__(self, loaded_segment_count: _Optional[int] = ..., unloaded_segment_count: _Optional[int] = ..., memory_bytes: _Optional[int] = ..., in_memory_from_ms: _Optional[int] = ...) -> None: ...
 
 class TimestampHealth(_message.Message):
     __slots__ = ("record_count", "without_timestamp_count", "min_timestamp_ms", "max_timestamp_ms", "max_disorder_ms", "future")

@@ -32,6 +32,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
             (key, value) ->
                 output.line(DisplayText.printable("  " + key + "=" + value), TextStyle.DIM));
     new IndexSummary(output, times).print(response);
+    printMemoryCoverage(response);
     output.line("");
     output.table(partitionTable(response));
     IndexTable index = new IndexTable(output, times);
@@ -52,6 +53,19 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
     }
     new TimestampTable(output, times).print(response, failures);
     failures.printFailures(output);
+  }
+
+  private void printMemoryCoverage(DescribeTopicResponse response) {
+    response.getPartitionsList().stream()
+        .map(PartitionDescription::getPreload)
+        .filter(PreloadState::hasInMemoryFromMs)
+        .mapToLong(PreloadState::getInMemoryFromMs)
+        .max()
+        .ifPresent(
+            fromMs ->
+                output.line(
+                    "  in memory: from %s (%s); lookups of earlier times read the index on disk"
+                        .formatted(times.text(fromMs), times.zoneName())));
   }
 
   private TextTable partitionTable(DescribeTopicResponse response) {

@@ -9,7 +9,9 @@ import io.whence.model.FailureText;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.ExpectedDownload;
+import io.whence.source.kafka.IndexForecast;
 import io.whence.source.kafka.KafkaEvents;
+import io.whence.text.ByteSizes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -213,8 +215,13 @@ final class ReplicationMetrics implements KafkaEvents {
   }
 
   @Override
-  public void downloadEstimated(String sourceName, ExpectedDownload download) {
+  public void downloadEstimated(String sourceName, ExpectedDownload download, IndexForecast index) {
     StringBuilder notes = new StringBuilder();
+    if (index.memoryBytes() > index.budgetBytes()) {
+      notes.append(
+          "; the newest %s of the index stay in memory, and older lookups read the disk"
+              .formatted(ByteSizes.format(index.budgetBytes())));
+    }
     if (download.partitionsOfUnknownSize() > 0) {
       notes
           .append("; the size omits ")
@@ -234,8 +241,15 @@ final class ReplicationMetrics implements KafkaEvents {
           .append(".start, .index-retention or .bandwidth");
     }
     LOG.infof(
-        "expected download: source=%s offsets=%d megabytes=%d%s",
-        sourceName, download.offsets(), Math.round(download.bytes() / 1e6), notes);
+        "expected download: source=%s offsets=%d megabytes=%d indexMemoryMegabytes=%d"
+            + " diskMegabytes=%d-%d%s",
+        sourceName,
+        download.offsets(),
+        Math.round(download.bytes() / 1e6),
+        Math.round(index.memoryBytes() / 1e6),
+        Math.round(index.minDiskBytes() / 1e6),
+        Math.round(index.maxDiskBytes() / 1e6),
+        notes);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.whence.service.topic;
 
+import com.google.common.math.LongMath;
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.log.RangeStatistics;
@@ -232,7 +233,13 @@ public final class TopicDescriptions {
   /** Reports how many segments have their time index (timeline) in memory, and its total size. */
   private static PreloadState preloadState(List<SegmentInfo> segments) {
     List<SegmentInfo> loaded = segments.stream().filter(SegmentInfo::preloaded).toList();
-    return PreloadState.newBuilder()
+    PreloadState.Builder state = PreloadState.newBuilder();
+    segments.stream()
+        .filter(segment -> !segment.preloaded())
+        .flatMapToLong(segment -> segment.timestamps().maxTimestampMs().stream())
+        .max()
+        .ifPresent(maxMs -> state.setInMemoryFromMs(LongMath.saturatedAdd(maxMs, 1)));
+    return state
         .setLoadedSegmentCount(loaded.size())
         .setUnloadedSegmentCount(segments.size() - loaded.size())
         .setMemoryBytes(loaded.stream().mapToLong(SegmentInfo::timelineBytes).sum())

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.jboss.logging.Logger;
 
@@ -46,7 +47,7 @@ final class DownloadForecast {
   private final IndexDemand demand;
 
   private final KafkaOptions options;
-  private volatile Optional<String> startupWarning = Optional.empty();
+  private volatile List<String> startupWarnings = List.of();
 
   DownloadForecast(String source, KafkaAdmin admin, IndexDemand demand, KafkaOptions options) {
     this.source = source;
@@ -85,15 +86,23 @@ final class DownloadForecast {
           partition.partition(),
           new Replica(indexedRange(partition), demand.fromMs(partition.topicId())));
     }
+    List<LogSnapshot> stored =
+        partitions.stream().map(replica -> replica.log().snapshot()).toList();
+    long freeBytes = options.directory().toFile().getUsableSpace();
     try {
       ExpectedDownload download = replicas.isEmpty() ? ExpectedDownload.NONE : estimate(replicas);
-      startupWarning = warning(source, download, demand.isOnDemand());
-      startupWarning.ifPresent(
+      Optional<String> largeDownload = warning(source, download, demand.isOnDemand());
+      largeDownload.ifPresent(
           text ->
               LOG.warnf(
                   "%n%s%nLARGE DOWNLOAD: source '%s' %s%n%s",
                   SEPARATOR_LINE, source, text, SEPARATOR_LINE));
-      options.resources().events().downloadEstimated(source, download);
+      long budgetBytes = options.resources().memory().timelines().budgetBytes();
+      IndexForecast index = IndexForecast.of(stored, download, budgetBytes, freeBytes);
+      Optional<String> smallVolume = index.volumeWarning(source, options.directory());
+      smallVolume.ifPresent(text -> LOG.warnf("source '%s': %s", source, text));
+      startupWarnings = Stream.concat(largeDownload.stream(), smallVolume.stream()).toList();
+      options.resources().events().downloadEstimated(source, download, index);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
@@ -124,15 +133,12 @@ final class DownloadForecast {
     return Optional.of("needs to download " + size + " from Kafka for its index. " + alternative);
   }
 
-  /**
-   * Returns the warning about a large startup download, if there is one. The warning is cleared
-   * permanently once {@code finished} returns true.
-   */
-  Optional<String> startupWarning(BooleanSupplier finished) {
-    if (startupWarning.isPresent() && finished.getAsBoolean()) {
-      startupWarning = Optional.empty();
+  /** Returns the warnings about the startup download, until {@code finished} first returns true. */
+  List<String> startupWarnings(BooleanSupplier finished) {
+    if (!startupWarnings.isEmpty() && finished.getAsBoolean()) {
+      startupWarnings = List.of();
     }
-    return startupWarning;
+    return startupWarnings;
   }
 
   /**

@@ -50,7 +50,7 @@ public interface KafkaEvents extends FetchEvents, MembershipEvents {
    * Reports how much data the source expects to download from Kafka to complete its index. Called
    * once after startup.
    */
-  default void downloadEstimated(String source, ExpectedDownload download) {}
+  default void downloadEstimated(String source, ExpectedDownload download, IndexForecast index) {}
 
   /** A compaction check downloaded {@code bytes} while rereading a partition. */
   default void fetchedForCompactionCheck(String source, long bytes) {}

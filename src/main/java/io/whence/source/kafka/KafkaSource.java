@@ -156,7 +156,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(components.refresh.warnings());
     components.rebalancer.flatMap(Rebalancer::warning).ifPresent(warnings::add);
-    components.forecast.startupWarning(components.indexer::isComplete).ifPresent(warnings::add);
+    warnings.addAll(components.forecast.startupWarnings(components.indexer::isComplete));
     warnings.addAll(components.limitations.warnings());
     if (components.eventIndex.isPresent() && components.refresh.isInitialized()) {
       warnings.addAll(components.eventIndex.get().warnings(components.topics.all().keySet()));

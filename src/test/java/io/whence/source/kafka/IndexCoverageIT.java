@@ -98,7 +98,7 @@ class IndexCoverageIT {
     }
 
     @Override
-    public void downloadEstimated(String name, ExpectedDownload download) {
+    public void downloadEstimated(String name, ExpectedDownload download, IndexForecast index) {
       forecast.set(download);
     }
 
