@@ -28,8 +28,8 @@ record CliResult(String command, int exitCode, JsonArray output) {
       new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
 
   /**
-   * Clock readings, trends, resource use and free-text messages. These fields must exist but may
-   * have any value.
+   * Clock readings, trends, addresses, resource use and free-text messages. These fields must exist
+   * but may have any value.
    */
   private static final Set<String> VARIABLE =
       Set.of(
@@ -44,6 +44,7 @@ record CliResult(String command, int exitCode, JsonArray output) {
           "lookupCount",
           "trend",
           "origin",
+          "bootstrapServers",
           "memoryBytes",
           "timelineBytes",
           "message",
