@@ -76,9 +76,15 @@ public final class KafkaBroker implements AutoCloseable {
    * @param overrides broker settings that replace the defaults
    */
   public static KafkaBroker startOn(Path logDir, Path metadataDir, Map<String, String> overrides) {
+    return startOn(logDir, metadataDir, overrides, testOptions());
+  }
+
+  /** Like {@link #startOn(Path, Path, Map)}, with custom JVM options. */
+  public static KafkaBroker startOn(
+      Path logDir, Path metadataDir, Map<String, String> overrides, List<String> jvmOptions) {
     KafkaDirectories directories = new KafkaDirectories(logDir, metadataDir);
     return start(
-        Directories.temporary("whence-broker"), directories, settings -> overrides, testOptions());
+        Directories.temporary("whence-broker"), directories, settings -> overrides, jvmOptions);
   }
 
   /**

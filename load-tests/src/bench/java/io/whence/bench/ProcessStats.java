@@ -31,6 +31,12 @@ public record ProcessStats(
         number(status, "VmRSS:") * 1024);
   }
 
+  /** Returns the largest resident set size since the process started. */
+  public static long peakResidentBytes(long pid) throws IOException {
+    return number(Files.readAllLines(Path.of("/proc", String.valueOf(pid), "status")), "VmHWM:")
+        * 1024;
+  }
+
   private static long number(List<String> lines, String name) {
     for (String line : lines) {
       if (line.startsWith(name)) {

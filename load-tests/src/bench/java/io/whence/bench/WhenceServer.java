@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +53,20 @@ public final class WhenceServer implements AutoCloseable {
 
   /** Like {@link #start}, with other JVM options. */
   public static WhenceServer startWith(List<String> jvmOptions, Path data, String... settings) {
+    long launchNanos = System.nanoTime();
+    WhenceServer server =
+        launch(Path.of(System.getProperty("whence.jar")), jvmOptions, Map.of(), data, settings);
+    server.awaitStart(launchNanos);
+    return server;
+  }
+
+  /** Starts a server without waiting for it, and so without measuring {@link #startMs}. */
+  public static WhenceServer launch(
+      Path jar,
+      List<String> jvmOptions,
+      Map<String, String> environment,
+      Path data,
+      String... settings) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(LAUNCHER_OPTIONS);
@@ -61,7 +76,7 @@ public final class WhenceServer implements AutoCloseable {
     for (String setting : settings) {
       command.add("-D" + setting);
     }
-    command.addAll(List.of("-jar", System.getProperty("whence.jar")));
+    command.addAll(List.of("-jar", jar.toString()));
     Path log = data.resolveSibling(data.getFileName() + ".log");
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -69,11 +84,9 @@ public final class WhenceServer implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("WHENCE_"));
+    builder.environment().putAll(environment);
     try {
-      long launchNanos = System.nanoTime();
-      WhenceServer server = new WhenceServer(builder.start(), log);
-      server.awaitStart(launchNanos);
-      return server;
+      return new WhenceServer(builder.start(), log);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -82,12 +95,10 @@ public final class WhenceServer implements AutoCloseable {
   private void awaitStart(long launchNanos) {
     try {
       while (startupNanos == 0 || !HTTP_PORT.matcher(log()).find()) {
-        if (startupNanos == 0 && READY.matcher(log()).find()) {
+        if (startupNanos == 0 && isReady()) {
           startupNanos = System.nanoTime() - launchNanos;
         }
-        if (!process.isAlive()) {
-          throw new IllegalStateException("the server exited:\n" + log());
-        }
+        requireAlive();
         if (System.nanoTime() - launchNanos > START_LIMIT_NANOS) {
           throw new IllegalStateException("the server is not ready yet:\n" + log());
         }
@@ -101,6 +112,23 @@ public final class WhenceServer implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /** Throws with the server's log if it has exited. */
+  public void requireAlive() {
+    if (!process.isAlive()) {
+      throw new IllegalStateException("the server exited:\n" + log());
+    }
+  }
+
+  /** Returns whether both ports are open. */
+  public boolean isListening() {
+    String text = log();
+    return PORT.matcher(text).find() && HTTP_PORT.matcher(text).find();
+  }
+
+  public boolean isReady() {
+    return READY.matcher(log()).find();
   }
 
   /** Returns the gRPC port. */

@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
  * Sends serialized ListOffsets requests over one socket, which gives a broker's lookup latency
  * without client overhead. Thread safety: single-writer.
  */
-final class KafkaSocket implements AutoCloseable {
+public final class KafkaSocket implements AutoCloseable {
   private static final ApiKeys API = ApiKeys.LIST_OFFSETS;
   private static final short VERSION = 8;
   private static final int TIME_LIMIT_MS = 60_000;
@@ -37,7 +37,7 @@ final class KafkaSocket implements AutoCloseable {
   private byte[] response = {};
 
   /** Each inner list becomes one request. */
-  KafkaSocket(int port, List<List<LookupRequest>> lookups) {
+  public KafkaSocket(int port, List<List<LookupRequest>> lookups) {
     this.requests = lookups.stream().map(KafkaSocket::request).toList();
     try {
       socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -49,7 +49,8 @@ final class KafkaSocket implements AutoCloseable {
     }
   }
 
-  private static byte[] request(List<LookupRequest> lookups) {
+  /** Serializes one request. */
+  public static byte[] request(List<LookupRequest> lookups) {
     Map<TopicPartition, ListOffsetsPartition> partitions = new HashMap<>();
     for (LookupRequest lookup : lookups) {
       for (int i = 0; i < lookup.partitions(); i++) {
@@ -90,12 +91,17 @@ final class KafkaSocket implements AutoCloseable {
 
   /** Sends the request with this index and waits for the response. */
   void send(int index) throws IOException {
-    socket.getOutputStream().write(requests.get(index));
+    send(requests.get(index));
+  }
+
+  /** Sends a serialized request and waits for the response. */
+  public void send(byte[] request) throws IOException {
+    socket.getOutputStream().write(request);
     response = in.readNBytes(in.readInt());
   }
 
   /** Returns a lookup's offsets in the last response, in partition order. */
-  long[] offsets(LookupRequest lookup) {
+  public long[] offsets(LookupRequest lookup) {
     ByteBuffer bytes = ByteBuffer.wrap(response);
     ResponseHeader.parse(bytes, API.responseHeaderVersion(VERSION));
     ListOffsetsResponseData data =

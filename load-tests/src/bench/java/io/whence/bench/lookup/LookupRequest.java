@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param partitions the number of partitions, starting at {@code firstPartition}
  * @param timestampMs the target timestamp; every partition has a record at or after it
  */
-record LookupRequest(LogPlan plan, int firstPartition, int partitions, long timestampMs) {
+public record LookupRequest(LogPlan plan, int firstPartition, int partitions, long timestampMs) {
   private static final long SEED = 9;
 
   /** Generates {@code count} random requests with the same partition count, from a fixed seed. */
@@ -37,7 +37,7 @@ record LookupRequest(LogPlan plan, int firstPartition, int partitions, long time
   }
 
   /** Returns the request for Whence. */
-  ResolveTimestampRequest request() {
+  public ResolveTimestampRequest request() {
     TimestampQuery.Builder query =
         TimestampQuery.newBuilder()
             .setTopic(plan.topic())
@@ -59,7 +59,7 @@ record LookupRequest(LogPlan plan, int firstPartition, int partitions, long time
   }
 
   /** Returns the partition at the given index within this request. */
-  TopicPartition partition(int number) {
+  public TopicPartition partition(int number) {
     return new TopicPartition(plan.topic(), firstPartition + number);
   }
 

@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
  * Produces records at a fixed rate, round-robin over topics and partitions, until closed. It sends
  * bare requests, because a KafkaProducer spends half a core on scanning 5,000 partitions.
  */
-final class Traffic implements AutoCloseable {
+public final class Traffic implements AutoCloseable {
   private static final int TICK_MS = 10;
   private static final short VERSION = 9;
   private static final byte[] VALUE = new byte[100];
@@ -33,7 +33,7 @@ final class Traffic implements AutoCloseable {
   private final Future<?> task;
   private int sent;
 
-  Traffic(int brokerPort, List<LogPlan> topics, int recordsPerSecond) {
+  public Traffic(int brokerPort, List<LogPlan> topics, int recordsPerSecond) {
     this.topics = topics;
     socket = new KafkaSocket(brokerPort, List.of());
     task =

@@ -1,10 +1,10 @@
 package io.whence.bench.lookup;
 
 /** Thrown when a server returns an incorrect lookup result. */
-final class WrongResultException extends RuntimeException {
+public final class WrongResultException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  WrongResultException(String message) {
+  public WrongResultException(String message) {
     super(message);
   }
 }
