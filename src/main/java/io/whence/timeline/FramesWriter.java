@@ -67,6 +67,11 @@ final class FramesWriter {
     long[] packed = frames.words();
     for (int frame = frames.frameOf(startOffset); frame < frames.frameCount(); frame++) {
       int frameStart = frames.startOfFrame(frame);
+      if (Frame.rows(packed, frameStart) >= MAX_RUNS_PER_FRAME
+          && Frame.firstOffset(packed, frameStart, 0) >= startOffset) {
+        copyFrame(frames, frame);
+        continue;
+      }
       for (int row = Frame.rowFrom(packed, frameStart, startOffset);
           row < Frame.rows(packed, frameStart);
           row++) {
@@ -76,6 +81,18 @@ final class FramesWriter {
         add(Frame.timestampMs(packed, frameStart, row), first + skipped, length);
       }
     }
+  }
+
+  /** Copies a full frame without decoding it, because packing it again would save no space. */
+  private void copyFrame(RecordFrames frames, int frame) {
+    writeFrame();
+    int frameStart = frames.startOfFrame(frame);
+    int size = Frame.sizeInWords(frames.words()[frameStart]);
+    int start = reserve(RecordFrames.SUMMARY_WORDS + size);
+    for (int field = 0; field < RecordFrames.SUMMARY_WORDS; field++) {
+      words[start + field] = frames.frameSummary(frame, field);
+    }
+    System.arraycopy(frames.words(), frameStart, words, start + RecordFrames.SUMMARY_WORDS, size);
   }
 
   /** Returns the packed frames. At least one record must have been added. */
@@ -88,6 +105,9 @@ final class FramesWriter {
   }
 
   private void writeFrame() {
+    if (rows == 0) {
+      return;
+    }
     // If the runs are short, storing their lengths and irregular offsets takes more space than
     // storing one row per record.
     if (records > rows && records < 2 * rows) {
