@@ -150,6 +150,7 @@ final class FollowedCompactor {
     CompactionGroup remainingGroup = withoutDeletedSegments(pass, group);
     while (remainingGroup.needsRewrite()) {
       if (tryReplace(pass, remainingGroup)) {
+        context.environment().memory().sealer().enforceLimit();
         return remainingGroup.removedRecordCount();
       }
       // The log start advanced, so the next attempt has fewer segments.

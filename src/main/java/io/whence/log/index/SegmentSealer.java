@@ -101,9 +101,16 @@ public final class SegmentSealer {
     return pinnedBytes.get();
   }
 
-  /** Returns the total index memory that the logs have ever added. It never decreases. */
+  /**
+   * Returns an upper bound of the index memory that the logs have ever added. It never decreases.
+   */
   public long grownBytes() {
     return grownBytes.get();
+  }
+
+  /** Counts a newly stored timeline as growth, because packing can enlarge a timeline. */
+  public void addGrowth(long bytes) {
+    grownBytes.addAndGet(bytes);
   }
 
   public int logCount() {
@@ -131,7 +138,7 @@ public final class SegmentSealer {
   private void runAll() {
     try {
       while (runNext(true)) {
-        // Each task releases the lock, so that a waiting writer can check the limit again.
+        evictor.run();
       }
     } finally {
       scheduled.set(false);

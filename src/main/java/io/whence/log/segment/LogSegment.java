@@ -394,6 +394,7 @@ public final class LogSegment {
           current.timeline().map(SegmentTimeline::lookupSizeInBytes).orElse(0L));
     }
     view = new SegmentView(file, files.index(), current.slot());
+    memory.sealer().addGrowth(current.slot().sizeInBytes());
     builder = null;
     return true;
   }
