@@ -76,7 +76,7 @@ class Sources implements SourceStates {
   }
 
   /** See {@link IndexPreloader#startOrCheckReplicaLoad}. */
-  boolean areIndexesLoaded() {
+  boolean startOrCheckReplicaLoad() {
     return preloader.startOrCheckReplicaLoad();
   }
 

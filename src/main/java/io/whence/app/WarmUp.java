@@ -107,7 +107,7 @@ final class WarmUp {
    * and the warm-up has finished or timed out. Must be called before the sources open.
    */
   void register() {
-    readiness.delayReadinessUntil(sources::areIndexesLoaded);
+    readiness.delayReadinessUntil(sources::startOrCheckReplicaLoad);
     // In the other preload modes, the warm-up lookups would load indexes that no client has
     // requested.
     if (config.mode() == PreloadOptions.Mode.ALL && config.warmUp().toMillis() > 0) {

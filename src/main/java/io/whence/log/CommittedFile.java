@@ -65,7 +65,7 @@ public final class CommittedFile extends StoredTimeline {
     CommittedFile stored = new CommittedFile(log, view.index());
     Optional<TimelineFile.Contents> contents =
         view.isStored()
-            ? stored.read(view, summary -> budget.tryReserveAtStartup(summary.memoryBytes()))
+            ? stored.read(view, summary -> budget.tryReserveAtOpen(summary.memoryBytes()))
             : Optional.empty();
     if (contents.isEmpty()) {
       return Optional.empty();
@@ -100,7 +100,7 @@ public final class CommittedFile extends StoredTimeline {
         new LogSnapshot(List.of(view), timelineStart, end, log.transactions(), List.of());
     return TimelineScan.of(segment, IsolationLevel.READ_COMMITTED, timelineStart, end)
         .timeline()
-        .packedIntoOnePart();
+        .packed();
   }
 
   private Optional<TimelineFile.Contents> read(

@@ -48,7 +48,7 @@ final class CommittedTimelines {
     SegmentIndex index = view.index();
     TimelineScan scan =
         TimelineScan.of(log, IsolationLevel.READ_COMMITTED, index.baseOffset(), index.nextOffset());
-    SegmentTimeline timeline = scan.timeline().packedIntoOnePart();
+    SegmentTimeline timeline = scan.timeline().packed();
     return new SegmentView(
         view.file(), index.withTimestamps(scan.timestampHealth()), budget.reserve(timeline));
   }

@@ -26,7 +26,7 @@ public final class LogStartTrim {
         .ifPresent(
             firstSegment ->
                 of(firstSegment, logStartOffset, Long.MAX_VALUE)
-                    .map(SegmentTimeline::packedIntoOnePart)
+                    .map(SegmentTimeline::packed)
                     .ifPresent(timeline -> firstSegment.slot().set(Optional.of(timeline))));
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The timeline of an active segment consists of several {@link Part parts} and a tail. A part is
  * the bit-packed index of a range of consecutive records, and the tail holds the newest records in
- * plain arrays. The timeline of a closed segment has a single part.
+ * plain arrays. The timeline of a closed segment is {@linkplain #packed packed}.
  *
  * <p>A part is searched in one of two forms. Its <em>staircases</em> (see {@link Staircases}) list
  * only the records that a timestamp lookup can return: the ascending staircase holds the running
@@ -27,6 +27,14 @@ public final class SegmentTimeline {
   public static final SegmentTimeline EMPTY = new SegmentTimeline(List.of(), RecordTail.EMPTY);
 
   private static final int OVERHEAD_BYTES = 80;
+
+  /**
+   * G1 rounds an array of 512 KiB or more up to whole regions of at least 1 MiB, which can double
+   * its size. Timelines are therefore kept in smaller parts, unless they span several regions.
+   */
+  private static final int SMALL_PART_BYTES = 448 << 10;
+
+  private static final int MAX_BYTES_IN_SMALL_PARTS = 6 << 20;
 
   /**
    * The maximum number of frames that a time window query may decode and still count as cheap.
@@ -467,14 +475,15 @@ public final class SegmentTimeline {
     return Math.max(largest, -1);
   }
 
-  /** Returns the same records in one packed part. */
-  public SegmentTimeline packedIntoOnePart() {
-    if (parts.length == 1 && tail.count() == 0) {
-      return this;
-    }
-    SegmentTimelineBuilder builder = new SegmentTimelineBuilder(this);
-    return new SegmentTimeline(
-        List.of(TimelineMerger.merge(builder.packedParts())), RecordTail.EMPTY);
+  /** Returns the same records without a tail, in one part or a few small ones. */
+  public SegmentTimeline packed() {
+    long maxPartBytes =
+        sizeInBytes() > MAX_BYTES_IN_SMALL_PARTS ? Long.MAX_VALUE : SMALL_PART_BYTES;
+    List<Part> merged =
+        TimelineMerger.mergeUpTo(maxPartBytes, new SegmentTimelineBuilder(this).packedParts());
+    return tail.count() == 0 && merged.size() == parts.length
+        ? this
+        : new SegmentTimeline(merged, RecordTail.EMPTY);
   }
 
   /**

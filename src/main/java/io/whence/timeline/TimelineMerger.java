@@ -2,6 +2,7 @@ package io.whence.timeline;
 
 import io.whence.timeline.Staircases.Columns;
 import io.whence.timeline.Staircases.PartSummary;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -42,6 +43,23 @@ final class TimelineMerger {
     }
     TimelineMerger merger = new TimelineMerger(parts);
     return new Staircases(summary, merger.ascending(), merger.descending(), null, attributes);
+  }
+
+  /** Merges neighbouring parts while their total size is at most {@code maxBytes}. */
+  static List<Part> mergeUpTo(long maxBytes, List<Part> parts) {
+    List<Part> merged = new ArrayList<>();
+    int from = 0;
+    long bytes = 0;
+    for (int i = 0; i < parts.size(); i++) {
+      if (i > from && bytes + parts.get(i).sizeInBytes() > maxBytes) {
+        merged.add(merge(parts.subList(from, i)));
+        from = i;
+        bytes = 0;
+      }
+      bytes += parts.get(i).sizeInBytes();
+    }
+    merged.add(merge(parts.subList(from, parts.size())));
+    return merged;
   }
 
   private static boolean isOrdered(List<Part> parts) {

@@ -11,7 +11,7 @@ public final class LegacyTimelines {
    * first release.
    */
   public static SegmentTimeline staircasesOnly(SegmentTimeline timeline) {
-    Staircases part = timeline.packedIntoOnePart().parts().get(0).toStaircases();
+    Staircases part = timeline.packed().parts().get(0).toStaircases();
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + part.writtenBytes());
     part.writeTo(bytes.putInt(1));
     return TimelineFormat.read(bytes.flip());

@@ -48,23 +48,23 @@ class SegmentTimelineTest {
       SegmentTimeline all = builder.build();
       check(all, records, random);
       check(partial, records.subList(0, checkAt), random);
-      check(all.packedIntoOnePart(), records, random);
+      check(all.packed(), records, random);
       check(copy(all), records, random);
-      check(copy(all.packedIntoOnePart()), records, random);
+      check(copy(all.packed()), records, random);
       SegmentTimelineBuilder resumed = new SegmentTimelineBuilder(partial);
       for (int i = checkAt; i < records.size(); i++) {
         add(resumed, records, i);
       }
       check(resumed.build(), records, random);
       checkTrimmed(all, records, random);
-      checkTrimmed(all.packedIntoOnePart(), records, random);
-      assertThat(List.of(all, all.packedIntoOnePart(), copy(all), resumed.build()))
+      checkTrimmed(all.packed(), records, random);
+      assertThat(List.of(all, all.packed(), copy(all), resumed.build()))
           .allMatch(SegmentTimeline::isComplete);
       SegmentTimeline reduced = all.forLookups();
       assertThat(reduced.sizeInBytes()).isEqualTo(all.lookupSizeInBytes());
-      assertThat(copy(all.packedIntoOnePart()).lookupSizeInBytes())
-          .isEqualTo(all.packedIntoOnePart().forLookups().sizeInBytes());
-      check(reduced.packedIntoOnePart(), records, random);
+      assertThat(copy(all.packed()).lookupSizeInBytes())
+          .isEqualTo(all.packed().forLookups().sizeInBytes());
+      check(reduced.packed(), records, random);
       checkTrimmed(reduced, records, random);
     }
   }
@@ -80,7 +80,7 @@ class SegmentTimelineTest {
       for (int i = 0; i < logs.get(index).size(); i++) {
         add(builder, logs.get(index), i);
       }
-      batch.set(index, index % 2 == 0 ? builder.build().packedIntoOnePart() : builder.build());
+      batch.set(index, index % 2 == 0 ? builder.build().packed() : builder.build());
     }
     for (int round = 0; round < 300; round++) {
       long ms = Math.min(time(logs.get(random.nextInt(count)), random), Long.MAX_VALUE - 1);
@@ -148,7 +148,7 @@ class SegmentTimelineTest {
     }
     SegmentTimeline trimmed = timeline.startingAt(start, knownFrom, head.build());
     check(trimmed, rest, random);
-    check(trimmed.packedIntoOnePart(), rest, random);
+    check(trimmed.packed(), rest, random);
   }
 
   private static List<TestRecord> records(Random random) {
@@ -380,7 +380,7 @@ class SegmentTimelineTest {
       add(builder, records, i);
     }
     check(builder.build(), records, random);
-    check(copy(builder.build().packedIntoOnePart()), records, random);
+    check(copy(builder.build().packed()), records, random);
   }
 
   @ParameterizedTest
@@ -398,7 +398,7 @@ class SegmentTimelineTest {
       records.add(new TestRecord(i + i / 900, ms, TimestampType.CREATE_TIME, 0));
       add(builder, records, i);
     }
-    SegmentTimeline sealed = copy(builder.build().packedIntoOnePart());
+    SegmentTimeline sealed = copy(builder.build().packed());
 
     assertThat(List.of(builder.build(), sealed)).allMatch(SegmentTimeline::hasSortedTimestamps);
     checkCounts(builder.build(), records, random);
@@ -462,6 +462,6 @@ class SegmentTimelineTest {
     for (int i = 0; i < RECORDS; i++) {
       builder.addRecord(offset.applyAsLong(i), START_MS + time.applyAsLong(i));
     }
-    return builder.build().packedIntoOnePart();
+    return builder.build().packed();
   }
 }

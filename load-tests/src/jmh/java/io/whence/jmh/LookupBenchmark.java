@@ -146,7 +146,7 @@ public class LookupBenchmark {
       for (int i = 0; i < records; i++) {
         builder.addRecord(i, ms(i));
       }
-      timeline = builder.build().packedIntoOnePart();
+      timeline = builder.build().packed();
     }
   }
 

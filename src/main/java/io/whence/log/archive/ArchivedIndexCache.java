@@ -76,7 +76,7 @@ final class ArchivedIndexCache {
 
   private Optional<SegmentView> read(SegmentFile log, BlockIndexFile file) {
     Optional<TimelineFile.Contents> timelineContents =
-        timelineFile(file).read(summary -> tryReserveAtStartup(summary.memoryBytes()));
+        timelineFile(file).read(summary -> tryReserveAtOpen(summary.memoryBytes()));
     if (timelineContents.isEmpty()) {
       return file.read().map(contents -> withoutTimeline(log, contents, file));
     }
@@ -91,8 +91,8 @@ final class ArchivedIndexCache {
     return view(log, files, Optional.empty());
   }
 
-  private boolean tryReserveAtStartup(long timelineBytes) {
-    return options.memory().timelines().tryReserveAtStartup(timelineBytes);
+  private boolean tryReserveAtOpen(long timelineBytes) {
+    return options.memory().timelines().tryReserveAtOpen(timelineBytes);
   }
 
   private SegmentView view(SegmentFile log, IndexFiles files, Optional<SegmentTimeline> timeline) {
@@ -155,7 +155,7 @@ final class ArchivedIndexCache {
     IndexFiles files =
         IndexFiles.withBlocks(view.file(), index, blocks, file, options.memory())
             .withTimeline(timeline.sizeInBytes(), timeline.lookupSizeInBytes());
-    boolean fitsInBudget = tryReserveAtStartup(timeline.sizeInBytes());
+    boolean fitsInBudget = tryReserveAtOpen(timeline.sizeInBytes());
     return view(view.file(), files, fitsInBudget ? view.timeline() : Optional.empty());
   }
 }

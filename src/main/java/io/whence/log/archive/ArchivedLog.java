@@ -147,7 +147,7 @@ public final class ArchivedLog {
   }
 
   private static Optional<SegmentTimeline> compactedTimeline(SegmentScanner.Result result) {
-    return result.timeline().map(SegmentTimeline::packedIntoOnePart);
+    return result.timeline().map(SegmentTimeline::packed);
   }
 
   /**

@@ -164,7 +164,7 @@ final class ReadCommittedTimelines {
           new SegmentView(
               replacement.file(),
               index.withTimestamps(scan.timestampHealth()),
-              Optional.of(scan.timeline().packedIntoOnePart())));
+              Optional.of(scan.timeline().packed())));
     } catch (WhenceException e) {
       return Optional.empty(); // The view is rebuilt when needed.
     }
@@ -224,7 +224,7 @@ final class ReadCommittedTimelines {
         finishSegment(log, view);
         if (!wasCounted) {
           slot(index.baseOffset())
-              .filter(slot -> !budget.tryReserveAtStartup(slot.sizeInBytes()))
+              .filter(slot -> !budget.tryReserveAtOpen(slot.sizeInBytes()))
               .ifPresent(TimelineSlot::evict);
         }
       } else {
@@ -314,8 +314,7 @@ final class ReadCommittedTimelines {
   }
 
   private static SegmentView withPackedTimeline(SegmentView view) {
-    return new SegmentView(
-        view.file(), view.index(), view.timeline().map(SegmentTimeline::packedIntoOnePart));
+    return new SegmentView(view.file(), view.index(), view.timeline().map(SegmentTimeline::packed));
   }
 
   private TimelineSearch createSearch(LogSnapshot log) {
@@ -390,8 +389,7 @@ final class ReadCommittedTimelines {
                       committedView.file(),
                       committedView.index(),
                       new TimelineSlot(
-                          Optional.of(trimmed.packedIntoOnePart()),
-                          committedView.slot().committedFile())))
+                          Optional.of(trimmed.packed()), committedView.slot().committedFile())))
           .ifPresent(view -> putView(baseOffset, view));
     }
     GrowingSegment segment = growingSegment;

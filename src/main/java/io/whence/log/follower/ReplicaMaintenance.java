@@ -180,8 +180,7 @@ final class ReplicaMaintenance {
       if (segment.finishIndexWrite(write, memory)) {
         segments.invalidateSealedTable();
         contents.onIndexWritten(segment);
-        if (!hasAppended
-            && !memory.timelines().tryReserveAtStartup(segment.view().timelineBytes())) {
+        if (!hasAppended && !memory.timelines().tryReserveAtOpen(segment.view().timelineBytes())) {
           contents.evictTimelines(segment);
         }
       }

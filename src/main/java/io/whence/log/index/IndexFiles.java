@@ -207,7 +207,7 @@ public final class IndexFiles extends StoredTimeline {
   private SegmentTimeline timelineOf(SegmentScanner.Result scanResult) {
     return scanResult
         .timeline()
-        .map(SegmentTimeline::packedIntoOnePart)
+        .map(SegmentTimeline::packed)
         .orElseThrow(
             () -> new IllegalStateException(log.path() + ": the scan did not build a timeline"));
   }
@@ -254,8 +254,7 @@ public final class IndexFiles extends StoredTimeline {
   }
 
   private void rewriteFiles(SegmentScanner.Result scanResult, byte[] blockIndex) {
-    Optional<SegmentTimeline> timeline =
-        scanResult.timeline().map(SegmentTimeline::packedIntoOnePart);
+    Optional<SegmentTimeline> timeline = scanResult.timeline().map(SegmentTimeline::packed);
     synchronized (lock) {
       if (writesDisabled) {
         return;

@@ -15,14 +15,14 @@ public interface TimelineBudget {
    * Reserves memory for the timeline of a segment that is being opened, and returns whether the
    * timeline may be loaded immediately.
    */
-  boolean tryReserveAtStartup(long memoryBytes);
+  boolean tryReserveAtOpen(long memoryBytes);
 
   /**
    * Tries to reserve memory for a timeline that has no file and is therefore never evicted. An
    * example is the timeline that serves read_committed lookups in an archived log.
    */
   default boolean reserve(long memoryBytes) {
-    return tryReserveAtStartup(memoryBytes);
+    return tryReserveAtOpen(memoryBytes);
   }
 
   /**

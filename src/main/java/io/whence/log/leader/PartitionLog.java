@@ -243,7 +243,7 @@ public final class PartitionLog {
       trimActiveTimeline(firstSegment.get(), current.logStartOffset());
     } else {
       LogStartTrim.of(firstSegment.get(), current.logStartOffset(), Long.MAX_VALUE)
-          .map(SegmentTimeline::packedIntoOnePart)
+          .map(SegmentTimeline::packed)
           .ifPresent(
               trimmedTimeline ->
                   replaceSealedTimeline(current, firstSegment.get(), trimmedTimeline));

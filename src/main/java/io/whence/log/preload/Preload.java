@@ -150,7 +150,7 @@ public final class Preload implements TimelineBudget {
    * still opening. {@link #start} and the passes load the rest, newest first.
    */
   @Override
-  public boolean tryReserveAtStartup(long memoryBytes) {
+  public boolean tryReserveAtOpen(long memoryBytes) {
     boolean isReserved = tryAdd(loadedAtOpenBytes, memoryBytes, options.headroomBytes());
     if (!isReserved) {
       hasDeferredLoads = true;

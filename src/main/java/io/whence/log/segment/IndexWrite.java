@@ -48,7 +48,7 @@ public final class IndexWrite {
     view.file().forceWritten();
     if (isFinal) {
       KafkaIndexFiles.write(directory, view.index());
-      timeline = timeline.map(SegmentTimeline::packedIntoOnePart);
+      timeline = timeline.map(SegmentTimeline::packed);
     }
     writeFiles(AtomicFile.Sync.NONE);
     if (isFinal) {

@@ -201,8 +201,7 @@ public final class LogSegment {
       builder.setTimeline(trimmedTimeline);
       view = null;
     } else {
-      view =
-          new SegmentView(file, current.index(), Optional.of(trimmedTimeline.packedIntoOnePart()));
+      view = new SegmentView(file, current.index(), Optional.of(trimmedTimeline.packed()));
     }
   }
 
@@ -222,8 +221,7 @@ public final class LogSegment {
     if (builder != null) {
       SegmentView current = view();
       view =
-          new SegmentView(
-              file, current.index(), current.timeline().map(SegmentTimeline::packedIntoOnePart));
+          new SegmentView(file, current.index(), current.timeline().map(SegmentTimeline::packed));
       builder.discardTimeline();
     }
   }
@@ -424,7 +422,7 @@ public final class LogSegment {
    */
   public void evictTimelineIfOverBudget(LogMemory memory) {
     TimelineSlot slot = view().slot();
-    if (view().isStored() && !memory.timelines().tryReserveAtStartup(slot.sizeInBytes())) {
+    if (view().isStored() && !memory.timelines().tryReserveAtOpen(slot.sizeInBytes())) {
       slot.set(Optional.empty());
     }
   }

@@ -102,7 +102,7 @@ final class SegmentCheckpoint {
                         && coversWholeFile(summary.index(), endOffset)
                         && matchesLogFile(summary.index(), summary.blocks())
                         // Reserve memory last, because the reservation cannot be undone.
-                        && memory.timelines().tryReserveAtStartup(summary.memoryBytes()))
+                        && memory.timelines().tryReserveAtOpen(summary.memoryBytes()))
             .filter(contents -> coversWholeFile(contents.summary().index(), endOffset))
             .filter(
                 contents ->

@@ -173,7 +173,7 @@ class TimelineFileTest {
       assertThat(window.origin()).isEqualTo(fromMemory ? Origin.MEMORY : Origin.LOG_SCAN);
       SegmentTimelineBuilder resumed = new SegmentTimelineBuilder(read);
       resumed.addRecord(9, 9);
-      assertThat(resumed.build().packedIntoOnePart().isComplete()).isEqualTo(fromMemory);
+      assertThat(resumed.build().packed().isComplete()).isEqualTo(fromMemory);
     }
   }
 

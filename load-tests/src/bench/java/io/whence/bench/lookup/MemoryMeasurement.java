@@ -52,7 +52,7 @@ record MemoryMeasurement() implements Measurement {
     for (Shape shape : Shape.values()) {
       Machine.progress(name() + ": " + shape.title());
       SegmentTimeline active = timeline(shape::timestampMs, records);
-      SegmentTimeline sealed = active.packedIntoOnePart();
+      SegmentTimeline sealed = active.packed();
       check(shape, records, sealed);
       check(shape, records, sealed.forLookups());
       rows.add(row(shape.title(), records, active, sealed));
@@ -92,7 +92,7 @@ record MemoryMeasurement() implements Measurement {
             i -> (i % OUTLIER_INTERVAL == 1 ? usual.andThen(outlier) : usual).applyAsLong(i),
             records);
     String title = "%s, one in %,d %s".formatted(Shape.JITTERED.title(), OUTLIER_INTERVAL, kind);
-    return row(title, records, active, active.packedIntoOnePart());
+    return row(title, records, active, active.packed());
   }
 
   private static List<Object> row(
