@@ -13,6 +13,7 @@ import io.whence.model.Origin;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimeWindow;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Searches one log snapshot. The log is read in <i>blocks</i> of about 4 KiB, and an index stores a
@@ -24,6 +25,8 @@ final class IndexSearch implements RecordSearch {
   private final LogBounds bounds;
   private final IsolationLevel isolation;
   private final BlockCursor blocks;
+  private @Nullable WindowEdge firstEdge;
+  private @Nullable WindowEdge lastEdge;
 
   IndexSearch(LogSnapshot log, IsolationLevel isolation, Cancellation cancellation) {
     this(log, log.bounds(isolation), isolation, cancellation);
@@ -124,11 +127,18 @@ final class IndexSearch implements RecordSearch {
         };
     boolean hasBlock = blocks.moveToOffset(range.startOffset());
     while (hasBlock && blocks.startOffset() < range.endOffset()) {
-      if (!isBlockWithin(range) || !visitor.visitBlock(blocks)) {
+      boolean isSummarized = isBlockWithin(range) && visitor.visitBlock(blocks);
+      if (!isSummarized && !countEdge(range, visitor)) {
         blocks.readRecords(inRange);
       }
       hasBlock = blocks.moveToNext();
     }
+  }
+
+  private boolean countEdge(OffsetRange range, RangeVisitor visitor) {
+    return visitor instanceof WindowCounter counter
+        && ((firstEdge != null && firstEdge.count(blocks, range, counter))
+            || (lastEdge != null && lastEdge.count(blocks, range, counter)));
   }
 
   /** Adds the visible records below an offset to a sample. */
@@ -150,8 +160,8 @@ final class IndexSearch implements RecordSearch {
   public Optional<RecordStamp> firstIn(TimeWindow window) {
     boolean hasBlock = blocks.moveToOffset(0, window.fromMs());
     while (hasBlock && blocks.seekForward(window)) {
-      Optional<RecordStamp> hit =
-          RecordFinder.first(blocks, (offset, recordMs) -> window.contains(recordMs));
+      firstEdge = WindowEdge.read(blocks, window);
+      Optional<RecordStamp> hit = firstEdge.first();
       if (hit.isPresent()) {
         return hit;
       }
@@ -164,8 +174,11 @@ final class IndexSearch implements RecordSearch {
   public Optional<RecordStamp> lastIn(TimeWindow window) {
     boolean hasBlock = blocks.moveToEnd(window.toMs());
     while (hasBlock && blocks.seekBackward(window)) {
-      Optional<RecordStamp> hit =
-          RecordFinder.last(blocks, (offset, recordMs) -> window.contains(recordMs));
+      lastEdge =
+          firstEdge != null && firstEdge.isFor(blocks, window)
+              ? firstEdge
+              : WindowEdge.read(blocks, window);
+      Optional<RecordStamp> hit = lastEdge.last();
       if (hit.isPresent()) {
         return hit;
       }

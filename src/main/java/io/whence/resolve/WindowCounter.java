@@ -25,6 +25,10 @@ final class WindowCounter implements RangeCounter {
     this.logStartOffset = logStartOffset;
   }
 
+  TimeWindow window() {
+    return window;
+  }
+
   long recordCount() {
     return recordCount;
   }
