@@ -64,7 +64,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
         .ifPresent(
             fromMs ->
                 output.line(
-                    "  in memory: from %s (%s); lookups of earlier times read the index on disk"
+                    "  timestamp lookups: from memory since %s (%s), from the index on disk before that"
                         .formatted(times.text(fromMs), times.zoneName())));
   }
 

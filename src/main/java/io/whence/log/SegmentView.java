@@ -41,9 +41,4 @@ public record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slo
   public long pinnedBytes() {
     return isStored() ? 0 : index.pinnedBytes() + slot.sizeInBytes();
   }
-
-  /** Returns whether a timeline that describes every record is in memory. */
-  public boolean isFullyLoaded() {
-    return timeline().filter(SegmentTimeline::isComplete).isPresent();
-  }
 }

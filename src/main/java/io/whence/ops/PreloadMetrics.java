@@ -78,12 +78,16 @@ public class PreloadMetrics implements PreloadEvents {
   }
 
   @Override
-  public void onShrunk(int partitionCount, long summaryLimitBytes) {
+  public void onTooManySegments(int shrunkPartitions, long summaryLimitBytes) {
     LOG.warnf(
-        "dropped the oldest index segments of %d partitions, because the segment summaries exceed"
-            + " their share of the heap (%d bytes). The brokers serve those times. Add heap or"
-            + " nodes, or lower index-retention",
-        partitionCount, summaryLimitBytes);
+        "the heap is too small for this many index segments, which may use %d bytes: %s. Add heap"
+            + " or nodes, or retain fewer records",
+        summaryLimitBytes,
+        shrunkPartitions > 0
+            ? "dropped the oldest segments of "
+                + shrunkPartitions
+                + " partitions, so the brokers serve those times"
+            : "none can be dropped, so the server may run out of memory");
   }
 
   /** Logs the result of the startup preload. */

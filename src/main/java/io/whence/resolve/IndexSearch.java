@@ -38,7 +38,11 @@ final class IndexSearch implements RecordSearch {
     this.log = log;
     this.isolation = isolation;
     this.bounds = bounds;
-    this.blocks = log.blocks(bounds, isolation, cancellation);
+    // Until it is trimmed, the first segment may also store offsets that the brokers serve.
+    long localStart =
+        Math.min(Math.max(bounds.logStartOffset(), log.firstOffset()), bounds.endOffset());
+    this.blocks =
+        log.blocks(new LogBounds(localStart, bounds.endOffset()), isolation, cancellation);
   }
 
   @Override

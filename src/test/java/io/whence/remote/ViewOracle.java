@@ -140,7 +140,7 @@ public final class ViewOracle {
     }
   }
 
-  private void check(TimeWindow window) {
+  public void check(TimeWindow window) {
     WindowResolution found =
         resumeUntilExact(
             log -> log.resolveWindow(new LogResolver(), window),

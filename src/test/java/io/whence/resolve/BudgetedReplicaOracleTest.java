@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.follower.LeaderRecords;
+import io.whence.log.preload.PreloadOptions;
 import io.whence.testkit.BudgetedReplicas;
 import io.whence.testkit.GeneratedPartition;
 import io.whence.testkit.Seeds;
@@ -20,11 +21,13 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes replicas at random under a budget that forces constant sealing and eviction. */
+/** Changes replicas at random under a budget that forces constant sealing, merging and eviction. */
 class BudgetedReplicaOracleTest {
   private static final int PARTITIONS = 3;
   private static final int BUDGET_BYTES = 200_000;
   private static final int STEPS = 900;
+  private static final PreloadOptions OPTIONS =
+      new PreloadOptions(BUDGET_BYTES, PreloadOptions.Mode.ALL, 0, 160_000);
 
   @TempDir private Path directory;
   private final Random random = Seeds.random();
@@ -34,8 +37,7 @@ class BudgetedReplicaOracleTest {
 
   @Test
   void randomChanges_keepTheBudgetAndExactResults() throws IOException {
-    try (BudgetedReplicas replicas =
-        new BudgetedReplicas(directory, BUDGET_BYTES, background::add)) {
+    try (BudgetedReplicas replicas = new BudgetedReplicas(directory, OPTIONS, background::add)) {
       for (int partition = 0; partition < PARTITIONS; partition++) {
         leaders.add(new GeneratedPartition(random.nextLong(), 60_000, partition > 0));
         compacted.add(new TreeSet<>());
@@ -45,8 +47,7 @@ class BudgetedReplicaOracleTest {
       for (int step = 1; step <= STEPS; step++) {
         int partition = random.nextInt(PARTITIONS);
         change(replicas, partition);
-        // A budget this small is checked after 16 KiB of growth, and exceeded by at most one
-        // append.
+        // A budget this small is checked only after 16 KiB of growth.
         assertThat(replicas.indexBytes()).as("step %d", step).isLessThan(BUDGET_BYTES + (16 << 10));
         maxUnloaded = Math.max(maxUnloaded, replicas.preload.status().unloadedCount());
         if (step % 40 == 0) {

@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 public final class BudgetedReplicas implements PreloadSource, AutoCloseable {
   public final FaultyDisk disk = new FaultyDisk();
   public final List<String> warnings = new CopyOnWriteArrayList<>();
+  public final ManualClock clock = new ManualClock(0);
   public final Preload preload;
   public final LogMemory memory;
   private final Path root;
@@ -62,7 +63,7 @@ public final class BudgetedReplicas implements PreloadSource, AutoCloseable {
     }
 
     @Override
-    public void onShrunk(int partitionCount, long summaryLimitBytes) {
+    public void onTooManySegments(int partitionCount, long summaryLimitBytes) {
       warnings.add("shrunk");
     }
   }
@@ -74,14 +75,7 @@ public final class BudgetedReplicas implements PreloadSource, AutoCloseable {
   public FollowedLog open(int partition, int segmentBytes) throws IOException {
     LogEnvironment environment =
         new LogEnvironment(
-            new ManualClock(0),
-            Runnable::run,
-            deletion -> {},
-            16 << 20,
-            600,
-            new Warnings(),
-            disk,
-            memory);
+            clock, Runnable::run, deletion -> {}, 16 << 20, 600, new Warnings(), disk, memory);
     LogConfig config = LogConfig.of(Map.of("segment.bytes", String.valueOf(segmentBytes)));
     TopicPartition name = new TopicPartition("t", partition);
     logs.put(

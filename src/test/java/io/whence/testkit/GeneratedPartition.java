@@ -89,6 +89,10 @@ public final class GeneratedPartition {
     while (feed(log, 500)) {}
   }
 
+  public List<byte[]> batches() {
+    return List.copyOf(batchesByEnd.values());
+  }
+
   public LeaderHistory historyUpTo(long end) {
     return LeaderHistory.of(List.copyOf(batchesByEnd.headMap(end, true).values()));
   }

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Compacts a replica by removing the records that no longer exist on the leader. It queries the
@@ -86,19 +87,35 @@ final class FollowedCompactor {
     }
   }
 
-  /** The state of one compaction pass over all sealed segments. */
-  private record Pass(FollowedContents contents, LeaderRecords leader, Cancellation cancellation) {}
+  /** The state of one pass. */
+  private record Pass(
+      FollowedContents contents,
+      LeaderRecords leader,
+      Cancellation cancellation,
+      AfterSwap afterSwap) {}
 
-  /** See {@link FollowedLog#removeCompactedRecords}. */
-  OptionalLong removeCompactedRecords(LeaderRecords leader) throws IOException {
+  /** Seals a replacement segment; called without the lock. */
+  @FunctionalInterface
+  interface AfterSwap {
+    void run() throws IOException;
+  }
+
+  /**
+   * Compacts and merges segments; see {@link FollowedLog#removeCompactedRecords}.
+   *
+   * @param selector picks consecutive segments from the sealed ones
+   */
+  OptionalLong compact(
+      UnaryOperator<List<LogSegment>> selector, LeaderRecords leader, AfterSwap afterSwap)
+      throws IOException {
     Cancellation cancellation = untilInterrupted(interrupts);
     try {
       Pass pass;
       Queue<LogSegment> sealed;
       long firstOffset;
       synchronized (lock) {
-        pass = new Pass(contents.get(), leader, cancellation);
-        sealed = new ArrayDeque<>(pass.contents().segments().sealed());
+        pass = new Pass(contents.get(), leader, cancellation, afterSwap);
+        sealed = new ArrayDeque<>(selector.apply(pass.contents().segments().sealed()));
         firstOffset = publisher.get().firstOffset();
       }
       RecordRetentionFilter retentionFilter =
@@ -150,7 +167,7 @@ final class FollowedCompactor {
     CompactionGroup remainingGroup = withoutDeletedSegments(pass, group);
     while (remainingGroup.needsRewrite()) {
       if (tryReplace(pass, remainingGroup)) {
-        context.environment().memory().sealer().enforceLimit();
+        pass.afterSwap().run();
         return remainingGroup.removedRecordCount();
       }
       // The log start advanced, so the next attempt has fewer segments.
@@ -206,6 +223,7 @@ final class FollowedCompactor {
   private boolean swap(Pass pass, CompactionGroup group, LogSnapshot log, CleanedSegment cleaned)
       throws IOException {
     LogSegment segment = cleaned.asSegment(context.nowMs());
+    segment.closeForAppends(); // Packs the timeline outside the lock.
     Optional<SegmentView> committed;
     try {
       committed = ReadCommittedTimelines.committedViewOf(log, segment.view(), pass.cancellation());
@@ -213,22 +231,15 @@ final class FollowedCompactor {
       cleaned.discard(e);
       throw e;
     }
-    boolean wasLoaded = group.segments().stream().allMatch(old -> old.view().isFullyLoaded());
+
     Runnable install =
         () -> {
           pass.contents().replace(group.segments(), segment, committed);
           var unused = publisher.get();
         };
-    Runnable onIndexed =
-        () -> {
-          pass.contents().onIndexWritten(segment);
-          if (!wasLoaded) {
-            pass.contents().evictTimelines(segment);
-          }
-          var unused = publisher.get();
-        };
+
     synchronized (lock) {
-      return cleaner.swap(pass.contents().segments(), group, cleaned, segment, install, onIndexed);
+      return cleaner.swap(pass.contents().segments(), group, cleaned, install, () -> {});
     }
   }
 }

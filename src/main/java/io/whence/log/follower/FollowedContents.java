@@ -76,8 +76,7 @@ final class FollowedContents {
       throws IOException {
     this.prefixTracker = prefixTracker;
     this.context = context;
-    this.committedTimelines =
-        new ReadCommittedTimelines(context.environment().memory().timelines());
+    this.committedTimelines = new ReadCommittedTimelines(context.environment().memory());
     this.segments = loaded.segments();
     this.firstFetchedOffset = loaded.state().firstFetchedOffset();
     this.earlierTransactionsComplete = loaded.state().earlierTransactionsComplete();

@@ -151,12 +151,14 @@ final class FollowedLoader {
     SegmentSplitter splitter = new SegmentSplitter(context, logs);
     for (Map.Entry<Long, Path> log : new TreeMap<>(logs).entrySet()) {
       if (splitter.isOversized(log.getKey(), log.getValue())) {
+        // Frees the space that the split needs, even on a full disk.
+        PartitionFiles.deleteIndexes(context.directory(), log.getKey());
         if (log.getKey() < state.logStartOffset()) {
           // A transaction may have begun in a part that is about to be deleted.
           state = state.withEarlierTransactionsUnresolved(state.logStartOffset());
           state.write(context.directory());
         }
-        splitter.split(log.getKey(), log.getValue());
+        splitter.split(log.getKey(), log.getValue(), state.logStartOffset());
       }
     }
     PartitionFiles.finishTrim(context.directory(), logs, state.logStartOffset());

@@ -85,7 +85,8 @@ public final class FollowedLog {
     this.compactor =
         new FollowedCompactor(rewriteLock, lock, context, this::writableContents, this::publish);
     this.maintenance =
-        new ReplicaMaintenance(rewriteLock, lock, context, this::usableContents, this::publish);
+        new ReplicaMaintenance(
+            rewriteLock, lock, context, compactor, this::usableContents, this::publish);
   }
 
   /**
@@ -240,7 +241,7 @@ public final class FollowedLog {
       }
     } finally {
       watchers.notifyMatchingListeners(snapshot);
-      maintenance.schedule();
+      maintenance.afterAppend();
     }
   }
 
@@ -339,6 +340,7 @@ public final class FollowedLog {
           return false;
         }
         contents = merged.get();
+        maintenance.onPrepended();
         startOffset = Math.min(startOffset, backfill.startOffset());
         publish();
       }
@@ -447,7 +449,13 @@ public final class FollowedLog {
         writableContents().roll();
       }
       maintenance.writeIndexes(false);
-      return compactor.removeCompactedRecords(leader);
+      return compactor.compact(
+          all -> all,
+          leader,
+          () -> {
+            maintenance.writeIndexes(false);
+            context.environment().memory().sealer().enforceLimit();
+          });
     } finally {
       maintenance.setCompacting(false);
       publishIfUsable();

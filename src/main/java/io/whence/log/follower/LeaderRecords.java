@@ -8,6 +8,20 @@ import java.io.IOException;
  * exception from either method aborts the compaction. Not thread-safe.
  */
 public interface LeaderRecords {
+  /** Keeps every record, so that compaction only merges segments. */
+  LeaderRecords ALL =
+      new LeaderRecords() {
+        @Override
+        public boolean containsRecord(long offset, long timestampMs) {
+          return true;
+        }
+
+        @Override
+        public boolean isStillValid() {
+          return true;
+        }
+      };
+
   /**
    * Returns whether the leader has a record with this offset and timestamp. Called in ascending
    * offset order.

@@ -6,8 +6,8 @@ import io.whence.log.SegmentTable;
 import io.whence.log.SegmentView;
 import io.whence.log.TimelineScan;
 import io.whence.log.TimelineSearch;
+import io.whence.log.index.LogMemory;
 import io.whence.log.index.SegmentIndex;
-import io.whence.log.index.TimelineBudget;
 import io.whence.log.index.TimelineSlot;
 import io.whence.log.index.TimestampHealth;
 import io.whence.model.Cancellation;
@@ -36,7 +36,7 @@ final class ReadCommittedTimelines {
   /** The views of stable segments that contain aborted records, by base offset. */
   private final NavigableMap<Long, SegmentView> viewsWithAborts = new TreeMap<>();
 
-  private final TimelineBudget budget;
+  private final LogMemory memory;
 
   /** The segment that contains the last stable offset. Its timeline is still being built. */
   private @Nullable GrowingSegment growingSegment;
@@ -50,8 +50,8 @@ final class ReadCommittedTimelines {
   /** The committed views of the segments {@code [from, to)} of a log's table. */
   private record CachedTable(SegmentTable source, int from, int to, SegmentTable views) {}
 
-  ReadCommittedTimelines(TimelineBudget budget) {
-    this.budget = budget;
+  ReadCommittedTimelines(LogMemory memory) {
+    this.memory = memory;
   }
 
   /** The timeline under construction for a segment that is only partly stable. */
@@ -203,7 +203,7 @@ final class ReadCommittedTimelines {
           uncommittedView.index().withTimestamps(previousView.index().timestamps());
       SegmentView committedView =
           new SegmentView(uncommittedView.file(), index, previousView.timeline());
-      putView(base, CommittedFile.write(log, committedView));
+      putView(base, store(log, committedView));
     }
   }
 
@@ -224,7 +224,7 @@ final class ReadCommittedTimelines {
         finishSegment(log, view);
         if (!wasCounted) {
           slot(index.baseOffset())
-              .filter(slot -> !budget.tryReserveAtOpen(slot.sizeInBytes()))
+              .filter(slot -> !memory.timelines().tryReserveAtOpen(slot.sizeInBytes()))
               .ifPresent(TimelineSlot::evict);
         }
       } else {
@@ -246,7 +246,7 @@ final class ReadCommittedTimelines {
     if (!log.mayHaveUncommittedRecords(index) || viewsWithAborts.containsKey(index.baseOffset())) {
       return true;
     }
-    Optional<SegmentView> stored = CommittedFile.open(log, view, budget);
+    Optional<SegmentView> stored = CommittedFile.open(log, view, memory.timelines());
     if (stored.isPresent()) {
       putView(index.baseOffset(), stored.get());
       // The log start may have advanced since the timeline was stored.
@@ -305,12 +305,15 @@ final class ReadCommittedTimelines {
       growingSegment = null;
       if (log.mayHaveUncommittedRecords(index)) {
         SegmentView committedView = withPackedTimeline(segment.view(view));
-        putView(
-            index.baseOffset(),
-            view.isStored() ? CommittedFile.write(log, committedView) : committedView);
+        putView(index.baseOffset(), view.isStored() ? store(log, committedView) : committedView);
       }
     }
     builtEndOffset = Math.max(builtEndOffset, index.nextOffset());
+  }
+
+  private SegmentView store(LogSnapshot log, SegmentView committedView) {
+    memory.sealer().onStored(committedView.slot().sizeInBytes());
+    return CommittedFile.write(log, committedView);
   }
 
   private static SegmentView withPackedTimeline(SegmentView view) {

@@ -8,8 +8,10 @@ import io.whence.log.segment.CleanedSegment;
 import io.whence.log.segment.IndexWrite;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
+import io.whence.log.segment.LogSetting;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
+import io.whence.record.BatchFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,15 +20,16 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Does a replica's slow file work outside its lock, so that appends continue: it seals rolled
- * segments, checkpoints the active one and removes deleted records from the first one. The {@link
- * SegmentSealer} decides when. Thread-safe.
+ * Does a replica's slow file work: it seals rolled segments, checkpoints the active one, merges
+ * small ones and removes deleted records from the first one. The {@link SegmentSealer} decides
+ * when. Appends wait only while a result is installed. Thread-safe.
  */
 final class ReplicaMaintenance {
   /** The bytes after the last checkpoints of all logs together, which a restart has to scan. */
   private static final int TOTAL_RESCAN_BYTES = 64 << 20;
 
   private static final int MIN_CHECKPOINT_BYTES = 64 << 10;
+  private static final long REWRITE_RETRY_MS = 60_000;
 
   /** Excludes truncation, compaction swaps and closing; taken before {@code lock}. */
   private final Object rewriteLock;
@@ -34,6 +37,7 @@ final class ReplicaMaintenance {
   private final Object lock;
   private final LogContext context;
   private final LogMemory memory;
+  private final FollowedCompactor compactor;
   private final SegmentSealer.Account account;
 
   /** Returns empty if the log is closed or must be reloaded. Called with the lock held. */
@@ -45,21 +49,29 @@ final class ReplicaMaintenance {
   /** Until the first append, the log may be unknown to the task that evicts timelines. */
   private volatile boolean hasAppended;
 
-  /** A compaction pass would skip a segment that replaces one of those that it began with. */
+  /** No segment may be replaced during a compaction pass, which would not check the new one. */
   private volatile boolean compacting;
 
   /** The first offset when the first segment was last checked for deleted records. */
   private volatile long checkedFirstOffset;
 
+  /** Whether segments may have been added or merged since the last search for a merge. */
+  private volatile boolean mayMerge = true;
+
+  /** After a failure, no segment is trimmed or merged before this time. */
+  private volatile long nextRewriteMs = Long.MIN_VALUE;
+
   ReplicaMaintenance(
       Object rewriteLock,
       Object lock,
       LogContext context,
+      FollowedCompactor compactor,
       Supplier<Optional<FollowedContents>> usableContents,
       Supplier<LogSnapshot> publisher) {
     this.rewriteLock = rewriteLock;
     this.lock = lock;
     this.context = context;
+    this.compactor = compactor;
     this.memory = context.environment().memory();
     this.usableContents = usableContents;
     this.publisher = publisher;
@@ -72,12 +84,19 @@ final class ReplicaMaintenance {
     hasAppended = true;
   }
 
+  void afterAppend() {
+    schedule();
+    memory.sealer().enforceLimit();
+  }
+
   /** Reports the log's memory and pending work. The caller holds the lock. */
   void update(FollowedContents contents) {
     SegmentSealer.Work work = SegmentSealer.Work.NONE;
     if (!contents.segments().awaitingSeal().isEmpty()) {
       work = SegmentSealer.Work.URGENT;
-    } else if (isCheckpointDue(contents) || needsTrimCheck(contents.segments())) {
+    } else if (isCheckpointDue(contents)
+        || needsTrimCheck(contents.segments())
+        || needsMergeCheck()) {
       work = SegmentSealer.Work.ROUTINE;
     }
     account.update(contents.pinnedBytes(), contents.segments().sealableBytes(), work);
@@ -107,25 +126,57 @@ final class ReplicaMaintenance {
   }
 
   private boolean needsTrimCheck(FollowedSegments segments) {
-    return !compacting
-        && segments.logStartOffset() != checkedFirstOffset
-        && segments.logStartOffset() > segments.all().get(0).baseOffset();
+    return segments.logStartOffset() != checkedFirstOffset
+        && segments.logStartOffset() > segments.all().get(0).baseOffset()
+        && mayRewrite();
   }
 
-  private void maintain(boolean roll) throws IOException {
+  private boolean needsMergeCheck() {
+    return mayMerge && memory.timelines().needsFewerSegments() && mayRewrite();
+  }
+
+  private boolean mayRewrite() {
+    return !compacting && context.nowMs() >= nextRewriteMs;
+  }
+
+  private void maintain(SegmentSealer.Step step) throws IOException {
     synchronized (rewriteLock) {
       try {
-        trimFirstSegment();
+        if (step == SegmentSealer.Step.ROUTINE) {
+          trimFirstSegment();
+          mergeSegments();
+        }
       } catch (IOException | WhenceException e) {
-        context.warn("could not free the disk space of deleted records: " + e);
+        context.warn("could not trim or merge segments, retrying later: " + e);
+        checkedFirstOffset = 0;
+        mayMerge = true;
+        nextRewriteMs = context.nowMs() + REWRITE_RETRY_MS;
       }
       try {
-        writeIndexes(roll);
+        writeIndexes(step == SegmentSealer.Step.ROLL_AND_STORE);
       } catch (IOException e) {
         context.warn("could not write indexes: " + e);
         throw e;
       }
     }
+  }
+
+  /** Called after a backfill has added segments. */
+  void onPrepended() {
+    mayMerge = true;
+  }
+
+  private void mergeSegments() throws IOException {
+    synchronized (lock) {
+      if (usableContents.get().isEmpty() || !needsMergeCheck()) {
+        return;
+      }
+    }
+    mayMerge = false;
+    // Compaction reserves space for one empty batch.
+    long maxBytes = context.config().getLong(LogSetting.SEGMENT_BYTES) - BatchFormat.RECORDS;
+    compactor.compact(
+        all -> MergePolicy.select(all, maxBytes), LeaderRecords.ALL, () -> writeIndexes(false));
   }
 
   /** Seals the rolled segments and writes a due checkpoint. The caller does not hold the lock. */
@@ -178,6 +229,7 @@ final class ReplicaMaintenance {
         return;
       }
       if (segment.finishIndexWrite(write, memory)) {
+        mayMerge = true;
         segments.invalidateSealedTable();
         contents.onIndexWritten(segment);
         if (!hasAppended && !memory.timelines().tryReserveAtOpen(segment.view().timelineBytes())) {
@@ -213,21 +265,14 @@ final class ReplicaMaintenance {
     }
     CleanedSegment copy = CleanedSegment.copyFrom(context, log.segment(0), newBase.getAsLong());
     LogSegment replacement = copy.asSegment(context.nowMs());
-    if (replace(contents, log, first, copy, replacement)) {
-      writeIndexes(contents, replacement);
-      synchronized (lock) {
-        if (!log.segment(0).isFullyLoaded()) {
-          contents.evictTimelines(replacement);
-        }
-      }
-    }
+    replace(contents, log, first, copy, replacement);
   }
 
   /**
    * Installs the copy, or discards it if the log start has passed it. If a crash leaves both files,
    * recovery deletes the older one, because the copy begins at or below the stored log start.
    */
-  private boolean replace(
+  private void replace(
       FollowedContents contents,
       LogSnapshot log,
       LogSegment first,
@@ -240,7 +285,7 @@ final class ReplicaMaintenance {
     synchronized (lock) {
       if (contents.segments().all().get(0) != first) {
         copy.discard();
-        return false;
+        return;
       }
       try {
         contents.writeStateFrom(replacement.baseOffset());
@@ -252,7 +297,6 @@ final class ReplicaMaintenance {
       contents.replace(List.of(first), replacement, committed);
       var unused = publisher.get();
       context.deleteLater(first);
-      return true;
     }
   }
 }

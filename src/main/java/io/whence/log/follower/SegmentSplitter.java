@@ -6,11 +6,11 @@ import io.whence.log.file.SegmentNames;
 import io.whence.log.index.BatchWindow;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSetting;
-import io.whence.log.segment.PartitionFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.NavigableMap;
@@ -29,7 +29,7 @@ final class SegmentSplitter {
   private final int maxBytes;
 
   /** The start of a new segment in the old file. */
-  private record Cut(long baseOffset, long position) {}
+  private record SplitPoint(long baseOffset, long position) {}
 
   /** {@code logs} holds the segment files by base offset, and receives the new ones. */
   SegmentSplitter(LogContext context, NavigableMap<Long, Path> logs) {
@@ -53,30 +53,33 @@ final class SegmentSplitter {
     }
   }
 
-  void split(long baseOffset, Path log) throws IOException {
+  /** Splits a segment that has no index files. The part below the log start remains in its file. */
+  void split(long baseOffset, Path log, long logStartOffset) throws IOException {
     SegmentFile file = context.writableFile(log);
+    FileTime modified = Files.getLastModifiedTime(log); // Retention uses it for future timestamps.
     try {
-      Deque<Cut> cuts = findCuts(file, baseOffset);
-      if (!cuts.isEmpty()) {
-        context.events().splitting(context.partition(), baseOffset, file.size());
-        PartitionFiles.deleteIndexes(context.directory(), baseOffset);
-      }
-      for (Cut cut : cuts) {
-        if (!logs.containsKey(cut.baseOffset)) {
-          copyEnd(file, cut);
+      context.events().splitting(context.partition(), baseOffset, file.size());
+      for (SplitPoint point : findSplitPoints(file, baseOffset)) {
+        if (!logs.containsKey(point.baseOffset)) {
+          Files.setLastModifiedTime(copyEnd(file, point), modified);
         }
-        file.truncateAndForce(cut.position);
+        file.truncateAndForce(point.position);
+        if (point.baseOffset <= logStartOffset) {
+          break;
+        }
       }
+      Files.setLastModifiedTime(log, modified);
     } finally {
       file.closePermanently();
     }
   }
 
   /**
-   * Returns the cuts, last first. Corrupt bytes stay in the last part, for recovery to truncate.
+   * Returns the split points, last first. Corrupt bytes stay in the last part, for recovery to
+   * truncate.
    */
-  private Deque<Cut> findCuts(SegmentFile file, long baseOffset) {
-    Deque<Cut> cuts = new ArrayDeque<>();
+  private Deque<SplitPoint> findSplitPoints(SegmentFile file, long baseOffset) {
+    Deque<SplitPoint> points = new ArrayDeque<>();
     BatchWindow batches = new BatchWindow(file, file.size(), baseOffset);
     long nextBase = Objects.requireNonNullElse(logs.higherKey(baseOffset), Long.MAX_VALUE);
     long nextOffset = baseOffset;
@@ -87,25 +90,26 @@ final class SegmentSplitter {
         && batches.moveTo(position, nextOffset - 1).isEmpty()) {
       long end = position + batches.batch().sizeInBytes();
       if (position > partStart && end - partStart > maxBytes) {
-        cuts.push(new Cut(nextOffset, position));
+        points.push(new SplitPoint(nextOffset, position));
         partStart = position;
       }
       nextOffset = batches.batch().nextOffset();
       position = end;
     }
-    return cuts;
+    return points;
   }
 
-  private void copyEnd(SegmentFile file, Cut cut) throws IOException {
-    Path log = SegmentNames.path(context.directory(), cut.baseOffset, SegmentNames.LOG);
+  private Path copyEnd(SegmentFile file, SplitPoint point) throws IOException {
+    Path log = SegmentNames.path(context.directory(), point.baseOffset, SegmentNames.LOG);
     Path copy = log.resolveSibling(log.getFileName() + SegmentNames.CLEANED);
     try {
-      LogTruncator.copy(file, cut.position, (int) (file.size() - cut.position), copy);
+      LogTruncator.copy(file, point.position, (int) (file.size() - point.position), copy);
       Files.move(copy, log, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(copy);
     }
-    logs.put(cut.baseOffset, log);
+    logs.put(point.baseOffset, log);
     AtomicFile.forceDirectory(context.directory());
+    return log;
   }
 }

@@ -40,6 +40,6 @@ public interface PreloadEvents {
   /** Called when missing or corrupt index files have been rebuilt from the log. */
   default void onIndexRebuilt(Path log) {}
 
-  /** Called when replicas have lost their oldest segments, because their summaries did not fit. */
-  default void onShrunk(int partitionCount, long summaryLimitBytes) {}
+  /** Called when the segment summaries exceed their limit, after any replicas were shortened. */
+  default void onTooManySegments(int shrunkPartitions, long summaryLimitBytes) {}
 }

@@ -42,7 +42,7 @@ public final class SegmentSealer {
   private final Runnable evictor;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong pinnedBytes = new AtomicLong();
-  private final AtomicLong grownBytes = new AtomicLong();
+  private final AtomicLong storedBytes = new AtomicLong();
   private final AtomicInteger logCount = new AtomicInteger();
 
   @GuardedBy("this")
@@ -63,18 +63,28 @@ public final class SegmentSealer {
     URGENT
   }
 
+  /** The work that a log is asked to do. */
+  public enum Step {
+    /** Store the indexes of the rolled segments. */
+    STORE,
+    /** Roll the active segment first. */
+    ROLL_AND_STORE,
+    /** Do the routine work too. Only the background task requests this. */
+    ROUTINE
+  }
+
   /** A writable log. */
   @FunctionalInterface
   public interface Log {
     /**
-     * Does the pending work, after rolling the active segment if {@code roll} is set.
+     * Runs a step.
      *
      * @throws IOException a failure that the log has already reported; the work is retried later
      */
-    void maintain(boolean roll) throws IOException;
+    void maintain(Step step) throws IOException;
   }
 
-  private record Task(Account account, boolean roll) {}
+  private record Task(Account account, Step step) {}
 
   /**
    * Creates a sealer. {@code evictor} evicts timelines if the logs have grown. Writers run it while
@@ -101,16 +111,14 @@ public final class SegmentSealer {
     return pinnedBytes.get();
   }
 
-  /**
-   * Returns an upper bound of the index memory that the logs have ever added. It never decreases.
-   */
+  /** Returns the index memory that the logs would use if no timeline were evicted or deleted. */
   public long grownBytes() {
-    return grownBytes.get();
+    return storedBytes.get() + pinnedBytes();
   }
 
-  /** Counts a newly stored timeline as growth, because packing can enlarge a timeline. */
-  public void addGrowth(long bytes) {
-    grownBytes.addAndGet(bytes);
+  /** Counts a timeline that is in memory and has become evictable. */
+  public void onStored(long bytes) {
+    storedBytes.addAndGet(bytes);
   }
 
   public int logCount() {
@@ -151,7 +159,7 @@ public final class SegmentSealer {
     try {
       Task task = nextTask(inBackground);
       if (task != null) {
-        task.account.run(task.roll);
+        task.account.run(task.step);
       }
       return task != null;
     } finally {
@@ -166,14 +174,14 @@ public final class SegmentSealer {
     }
     Account next = firstReady(urgent);
     if (next != null) {
-      return new Task(next, next.isOversized());
+      return new Task(next, next.isOversized() ? Step.ROLL_AND_STORE : Step.STORE);
     }
     next = pinnedBytes() > limitBytes - limitBytes / MARGIN_DIVISOR ? largestReady(sealable) : null;
     if (next != null) {
-      return new Task(next, true);
+      return new Task(next, Step.ROLL_AND_STORE);
     }
     next = inBackground ? firstReady(routine) : null;
-    return next == null ? null : new Task(next, false);
+    return next == null ? null : new Task(next, Step.ROUTINE);
   }
 
   private static @Nullable Account firstReady(Set<Account> accounts) {
@@ -195,9 +203,6 @@ public final class SegmentSealer {
     private long bytes;
     private long activeBytes;
 
-    /** The largest value of {@code bytes} since the log was last maintained. */
-    private long peakBytes;
-
     private boolean closed;
     private @Nullable IOException failure;
     private long retryNanos;
@@ -218,8 +223,7 @@ public final class SegmentSealer {
           return;
         }
         pinnedBytes.addAndGet(newBytes - bytes);
-        grownBytes.addAndGet(Math.max(0, newBytes - peakBytes));
-        peakBytes = Math.max(peakBytes, newBytes);
+
         bytes = newBytes;
         activeBytes = newActiveBytes;
         setMember(urgent, work == Work.URGENT || isOversized());
@@ -258,13 +262,13 @@ public final class SegmentSealer {
       }
     }
 
-    private void run(boolean roll) {
+    private void run(Step step) {
       synchronized (SegmentSealer.this) {
         failure = null;
         update(bytes, 0, Work.NONE); // The log reports what remains, unless it is unusable.
       }
       try {
-        log.maintain(roll);
+        log.maintain(step);
       } catch (IOException e) {
 
         synchronized (SegmentSealer.this) {
@@ -272,9 +276,6 @@ public final class SegmentSealer {
           retryNanos = System.nanoTime() + RETRY_DELAY.toNanos();
           update(bytes, activeBytes, Work.URGENT);
         }
-      }
-      synchronized (SegmentSealer.this) {
-        peakBytes = bytes;
       }
     }
 

@@ -53,6 +53,11 @@ public interface TimelineBudget {
     return true;
   }
 
+  /** Returns whether replicas should merge their small segments to save memory. */
+  default boolean needsFewerSegments() {
+    return false;
+  }
+
   default PreloadEvents events() {
     return PreloadEvents.NOOP;
   }

@@ -97,8 +97,14 @@ final class LogCompactor {
             lockedSegments.replace(group.segments(), replacement);
             writer.publish();
           };
-      boolean swapped =
-          cleaner.swap(lockedSegments, group, cleaned, replacement, install, writer::publish);
+      Runnable seal =
+          () -> {
+            if (context.seal(replacement)) {
+              lockedSegments.invalidateSealedTable();
+              writer.publish();
+            }
+          };
+      boolean swapped = cleaner.swap(lockedSegments, group, cleaned, install, seal);
       return swapped ? group.removedRecordCount() : 0;
     }
   }

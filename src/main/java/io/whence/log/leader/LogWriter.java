@@ -12,6 +12,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.WhenceException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -49,6 +50,9 @@ final class LogWriter {
   @GuardedBy("lock")
   private boolean hasAppended;
 
+  @GuardedBy("lock")
+  private final List<LogSegment> failedSeals = new ArrayList<>();
+
   private volatile LogSnapshot snapshot;
 
   LogWriter(Object lock, LogContext context, LeaderSegments segments) {
@@ -57,7 +61,7 @@ final class LogWriter {
     this.segments = segments;
     this.snapshot = segments.snapshot();
     this.sealer = context.environment().memory().sealer();
-    this.account = sealer.register(this::sealIfRequested);
+    this.account = sealer.register(this::maintain);
   }
 
   LogSnapshot snapshot() {
@@ -246,22 +250,25 @@ final class LogWriter {
       flushActiveSegment();
       LogSegment next = LogSegment.create(context, previous.nextOffset());
       previous.closeForAppends();
-      context.seal(previous);
+      if (!context.seal(previous)) {
+        failedSeals.add(previous);
+      }
       segments.add(next);
       context.events().rolled(context.partition(), next.baseOffset());
     }
   }
 
   /** The flush task completes any appends that the roll makes durable or fails. */
-  private void sealIfRequested(boolean roll) throws IOException {
+  private void maintain(SegmentSealer.Step step) throws IOException {
     synchronized (lock) {
       if (stopReason != null) {
         return;
       }
       try {
         segments.truncateFailedTail();
+        retryFailedSeals();
         LogSegment active = segments.active();
-        if (roll && !active.isEmpty()) {
+        if (step == SegmentSealer.Step.ROLL_AND_STORE && !active.isEmpty()) {
           active.flush();
           roll();
           if (!hasAppended) {
@@ -277,10 +284,24 @@ final class LogWriter {
     }
   }
 
+  @GuardedBy("lock")
+  private void retryFailedSeals() throws IOException {
+    failedSeals.retainAll(segments.unstored());
+    for (LogSegment segment : failedSeals) {
+      segment.seal();
+      segment.releaseBlockIndex(context.environment().memory());
+      segments.invalidateSealedTable();
+    }
+    failedSeals.clear();
+  }
+
   /** Reports the log's index memory to the sealer. */
   void reportMemory() {
     synchronized (lock) {
-      account.update(segments.pinnedBytes(), segments.sealableBytes(), SegmentSealer.Work.NONE);
+      account.update(
+          segments.pinnedBytes(),
+          segments.sealableBytes(),
+          failedSeals.isEmpty() ? SegmentSealer.Work.NONE : SegmentSealer.Work.URGENT);
     }
   }
 

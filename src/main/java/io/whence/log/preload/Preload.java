@@ -88,7 +88,7 @@ public final class Preload implements TimelineBudget {
   public Preload(PreloadOptions options, PreloadEvents events, Executor background) {
     this.options = options;
     this.events = events;
-    this.summaries = new SegmentSummaries(options.summaryBytes());
+    this.summaries = new SegmentSummaries(options.summaryBytes(), sources, events);
     this.status =
         new PreloadStatus(false, 0, 0, 0, 0, 0, options.memoryBytes(), 0, options.summaryBytes());
     this.sealer =
@@ -112,6 +112,11 @@ public final class Preload implements TimelineBudget {
   @Override
   public boolean allowsBackfill() {
     return summaries.allowsBackfill();
+  }
+
+  @Override
+  public boolean needsFewerSegments() {
+    return summaries.needsMerging();
   }
 
   @Override
@@ -152,7 +157,9 @@ public final class Preload implements TimelineBudget {
   @Override
   public boolean tryReserveAtOpen(long memoryBytes) {
     boolean isReserved = tryAdd(loadedAtOpenBytes, memoryBytes, options.headroomBytes());
-    if (!isReserved) {
+    if (isReserved) {
+      sealer.onStored(memoryBytes);
+    } else {
       hasDeferredLoads = true;
     }
     return isReserved;
@@ -200,12 +207,7 @@ public final class Preload implements TimelineBudget {
   private PreloadPlan planAndEvict(long nowMs) {
     plannedGrowthBytes = sealer.grownBytes();
     plannedAtMs = nowMs;
-    int shrunk =
-        summaries.enforce(
-            sources.stream().flatMap(source -> source.preloadedLogs().stream()).toList());
-    if (shrunk > 0) {
-      events.onShrunk(shrunk, options.summaryBytes());
-    }
+    summaries.measure();
     PreloadPlan plan =
         PreloadPlan.of(sources, options, reservedBytes.get() + sealer.pinnedBytes(), nowMs);
     evict(plan);
@@ -224,6 +226,9 @@ public final class Preload implements TimelineBudget {
         if (hasOutgrownPlan()) {
           publishStatus(planAndEvict(plannedAtMs), status.initialLoadFinished());
         }
+      }
+      if (summaries.isFarExceeded()) {
+        summaries.enforce();
       }
     }
   }
@@ -298,6 +303,7 @@ public final class Preload implements TimelineBudget {
 
   /** Runs one pass, which may read files. Returns whether more timelines remain to be loaded. */
   public boolean runPass(long nowMs) {
+    summaries.enforce();
     sealer.schedule(); // Retries the failed work of idle logs.
 
     synchronized (passLock) {

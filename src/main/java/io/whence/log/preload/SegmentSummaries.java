@@ -1,24 +1,39 @@
 package io.whence.log.preload;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.LogSnapshot;
+import io.whence.log.index.PreloadEvents;
 import java.util.Arrays;
 import java.util.List;
 
 /**
  * Limits the memory that segments need even while their timelines are evicted: their offset and
- * time ranges, file names and aborted transactions. Backfills stop at three quarters of the limit.
- * At the limit, the logs that use the most lose their oldest segments until seven eighths are used,
- * so a backfill never downloads them again. One thread at a time may call {@link #enforce}.
+ * time ranges, file names and aborted transactions. Thread-safe.
+ *
+ * <ul>
+ *   <li>Above a quarter of the limit, replicas merge their small segments.
+ *   <li>At three quarters, backfills stop until the usage is below five eighths.
+ *   <li>At the limit, the largest replicas lose their oldest segments until seven eighths are used,
+ *       so no backfill downloads those again.
+ * </ul>
  */
 final class SegmentSummaries {
   /** The heap of a stored segment, including an open file and a READ_COMMITTED view. */
   static final int SEGMENT_BYTES = 1280;
 
   private final long limitBytes;
+  private final List<PreloadSource> sources;
+  private final PreloadEvents events;
   private volatile long usedBytes;
+  private volatile boolean allowsBackfill = true;
 
-  SegmentSummaries(long limitBytes) {
+  @GuardedBy("this")
+  private boolean wasExceeded;
+
+  SegmentSummaries(long limitBytes, List<PreloadSource> sources, PreloadEvents events) {
     this.limitBytes = limitBytes;
+    this.sources = sources;
+    this.events = events;
   }
 
   long usedBytes() {
@@ -26,15 +41,34 @@ final class SegmentSummaries {
   }
 
   boolean allowsBackfill() {
-    return usedBytes < limitBytes - limitBytes / 4;
+    return allowsBackfill;
   }
 
-  /** Measures the logs, shrinks them if necessary, and returns how many it shrank. */
-  int enforce(List<PreloadSource.Log> logs) {
+  boolean needsMerging() {
+    return usedBytes > limitBytes / 4;
+  }
+
+  /** Returns whether the summaries grow so fast that writers cannot wait for the next pass. */
+  boolean isFarExceeded() {
+    return usedBytes / 2 > limitBytes;
+  }
+
+  void measure() {
+    usedBytes = logs().stream().mapToLong(log -> sizeOf(log.snapshot())).sum();
+    allowsBackfill = usedBytes < limitBytes / 8 * (allowsBackfill ? 6 : 5);
+  }
+
+  private List<PreloadSource.Log> logs() {
+    return sources.stream().flatMap(source -> source.preloadedLogs().stream()).toList();
+  }
+
+  /** Shrinks the logs if they exceed the limit. That can take an fsync for each. */
+  synchronized void enforce() {
+    List<PreloadSource.Log> logs = logs();
     long[] sizes = logs.stream().mapToLong(log -> sizeOf(log.snapshot())).toArray();
-    usedBytes = Arrays.stream(sizes).sum();
-    if (usedBytes <= limitBytes) {
-      return 0;
+    if (Arrays.stream(sizes).sum() <= limitBytes) {
+      wasExceeded = false;
+      return;
     }
     long maxBytes = maxBytesPerLog(sizes, limitBytes - limitBytes / 8);
     int shrunk = 0;
@@ -45,7 +79,10 @@ final class SegmentSummaries {
         shrunk++;
       }
     }
-    return shrunk;
+    if (shrunk > 0 || !wasExceeded) {
+      events.onTooManySegments(shrunk, limitBytes);
+    }
+    wasExceeded = true;
   }
 
   private static long sizeOf(LogSnapshot log) {

@@ -392,7 +392,7 @@ public final class LogSegment {
           current.timeline().map(SegmentTimeline::lookupSizeInBytes).orElse(0L));
     }
     view = new SegmentView(file, files.index(), current.slot());
-    memory.sealer().addGrowth(current.slot().sizeInBytes());
+    memory.sealer().onStored(current.slot().sizeInBytes());
     builder = null;
     return true;
   }

@@ -126,7 +126,7 @@ public final class SegmentCleaner {
    *
    * @param install replaces the group in {@code segments} and publishes a snapshot. It runs after
    *     the swap is durable and before the old files are deleted.
-   * @param onIndexed publishes another snapshot after the replacement's index files are written
+   * @param onRenamed runs once the replacement has its final name, so that it can be sealed
    * @return false if the log start offset has moved past part of the group, in which case {@code
    *     cleaned} is discarded
    */
@@ -134,9 +134,8 @@ public final class SegmentCleaner {
       LogSegments segments,
       CompactionGroup group,
       CleanedSegment cleaned,
-      LogSegment replacement,
       Runnable install,
-      Runnable onIndexed)
+      Runnable onRenamed)
       throws IOException {
     if (!segments.contains(group.segments())) {
       cleaned.discard();
@@ -150,10 +149,8 @@ public final class SegmentCleaner {
       throw e;
     }
     install.run();
-    // Sealing fsyncs the replacement and writes its index files, so cached views become outdated.
-    if (deleteReplacedSegments(group.segments(), cleaned) && context.seal(replacement)) {
-      segments.invalidateSealedTable();
-      onIndexed.run();
+    if (deleteReplacedSegments(group.segments(), cleaned)) {
+      onRenamed.run();
     }
     return true;
   }

@@ -2,6 +2,7 @@ package io.whence.log.follower;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.log.preload.PreloadOptions;
 import io.whence.resolve.ReplicaOracle;
 import io.whence.testkit.BudgetedReplicas;
 import io.whence.testkit.Directories;
@@ -20,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Repeatedly kills a process whose replicas seal, trim and split segments all the time. Use {@code
- * -Dwhence.kill.rounds=200} for a long run.
+ * Repeatedly kills a process whose replicas seal, merge, trim and split segments all the time. Use
+ * {@code -Dwhence.kill.rounds=200} for a long run.
  */
 @Tag(Tags.SLOW)
 class KillReplicasIT {
@@ -41,7 +42,10 @@ class KillReplicasIT {
     public static void main(String[] args) throws Exception {
       List<GeneratedPartition> leaders = leaders(Long.parseLong(args[1]));
       BudgetedReplicas replicas =
-          new BudgetedReplicas(Path.of(args[0]), BUDGET_BYTES, Executors.newSingleThreadExecutor());
+          new BudgetedReplicas(
+              Path.of(args[0]),
+              new PreloadOptions(BUDGET_BYTES, PreloadOptions.Mode.ALL, 0, 60_000),
+              Executors.newSingleThreadExecutor());
       for (int partition = 0; partition < leaders.size(); partition++) {
         replicas.open(partition, Integer.parseInt(args[2]));
       }

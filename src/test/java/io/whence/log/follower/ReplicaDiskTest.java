@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.log.LogSnapshot;
+import io.whence.log.file.FaultyDisk;
 import io.whence.log.file.SegmentNames;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TimeWindow;
+import io.whence.remote.FakeBrokers;
+import io.whence.remote.UnindexedSource;
+import io.whence.remote.ViewOracle;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.ReplicaOracle;
 import io.whence.testkit.BruteForce;
@@ -120,6 +124,32 @@ class ReplicaDiskTest {
       }
     }
     assertThat(log.canPrepend()).isTrue();
+  }
+
+  @Test
+  void trimFailsOnAFullDisk_countsNoRecordTwiceAndIsRetried() throws IOException {
+    Follower.flush(log);
+    replicas.disk.failWrite(FaultyDisk.FULL);
+    log.expireBefore(GeneratedPartition.timeOf(50_000));
+    assertThat(replicas.warnings.remove(0)).contains(FaultyDisk.FULL);
+    assertThat(firstFile()).exists();
+
+    FakeBrokers broker = new FakeBrokers(List.of(LEADER.batches()), 0);
+    TimeWindow window =
+        new TimeWindow(GeneratedPartition.timeOf(49_000), GeneratedPartition.timeOf(51_000));
+    for (IsolationLevel isolation : IsolationLevel.values()) {
+      new ViewOracle(
+              new UnindexedSource(broker, 1, log.snapshot()),
+              log.partition(),
+              broker.oracle(),
+              isolation,
+              random)
+          .check(window);
+    }
+
+    replicas.clock.advance(60_000);
+    LEADER.feed(log, 1);
+    assertHoldsLittleBelow(50_000);
   }
 
   @Test

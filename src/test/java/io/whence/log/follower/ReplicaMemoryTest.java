@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.whence.log.SegmentView;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.index.BlockIndexFile;
 import io.whence.log.index.TimelineFile;
@@ -19,6 +18,7 @@ import io.whence.resolve.ReplicaOracle;
 import io.whence.testkit.BudgetedReplicas;
 import io.whence.testkit.GeneratedPartition;
 import io.whence.testkit.Seeds;
+import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,6 +166,22 @@ class ReplicaMemoryTest {
   }
 
   @Test
+  void manySmallSegments_areMergedBeforeAnyIsDropped() throws IOException {
+    PreloadOptions options = new PreloadOptions(60_000, PreloadOptions.Mode.ALL, 0, 40_000);
+    try (BudgetedReplicas replicas = new BudgetedReplicas(directory, options, Runnable::run)) {
+      FollowedLog log = replicas.open(0);
+      while (LEADER.feed(log, 300)) {
+        replicas.runPasses();
+      }
+
+      assertThat(log.snapshot().segmentCount()).isLessThan(10);
+      assertThat(log.firstOffset()).isZero();
+      assertThat(replicas.warnings).isEmpty();
+      ReplicaOracle.assertExact(log, LEADER, random);
+    }
+  }
+
+  @Test
   void lookupFromDisk_loadsOnlyTheBlockIndexesThatItSearches() throws IOException {
     try (BudgetedReplicas replicas = new BudgetedReplicas(directory, 0, Runnable::run)) {
       FollowedLog log = replicas.open(0, 20_000);
@@ -210,7 +226,7 @@ class ReplicaMemoryTest {
 
       assertThat(log.snapshot().storedCommittedViews())
           .hasSizeGreaterThan(5)
-          .allMatch(SegmentView::isFullyLoaded);
+          .allMatch(view -> view.timeline().filter(SegmentTimeline::isComplete).isPresent());
       assertThat(resolve(log, new Position.Earliest()).origin()).isEqualTo(Origin.MEMORY);
       ReplicaOracle.assertExact(log, LEADER, random);
     }
@@ -219,7 +235,7 @@ class ReplicaMemoryTest {
   @Test
   void killAmongManyPartitions_leavesLittleToScan() throws IOException {
     try (BudgetedReplicas replicas = new BudgetedReplicas(directory, 1 << 30, Runnable::run)) {
-      IntStream.range(0, 1000).forEach(i -> replicas.memory.sealer().register(roll -> {}));
+      IntStream.range(0, 1000).forEach(i -> replicas.memory.sealer().register(step -> {}));
       FollowedLog log = replicas.open(0);
       new GeneratedPartition(1, 40_000, false).feedAll(log);
       log.abandon();

@@ -10,6 +10,7 @@ import io.whence.log.index.StoredBlocks;
 import io.whence.log.leader.LeaderLogFixture;
 import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
+import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -116,7 +117,7 @@ class PreloadTest extends PreloadFixture {
 
     assertThat(bytesInMemory(logs) + activeBlockIndexBytes()).isLessThanOrEqualTo(60_000);
     assertThat(log.snapshot().views())
-        .extracting(SegmentView::isFullyLoaded)
+        .extracting(view -> view.timeline().filter(SegmentTimeline::isComplete).isPresent())
         .startsWith(false)
         .endsWith(true, true);
     log.assertExact();

@@ -110,7 +110,9 @@ public final class Backfills {
     ranges.remove(partition);
     suspend(partition);
     try {
-      BackfillLog.delete(partition.log());
+      if (partition.log().hasMemoryForBackfill()) { // Otherwise it may resume later.
+        BackfillLog.delete(partition.log());
+      }
     } catch (IOException e) {
       planner.retryLater(partition, e.toString());
     }

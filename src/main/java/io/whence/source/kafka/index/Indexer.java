@@ -282,7 +282,9 @@ public final class Indexer {
                             + " older times; to index them, run whence index start")
                         .formatted(topic, source)));
     if (topics.partitions().stream()
-        .anyMatch(replica -> !replica.log().hasMemoryForBackfill() && isBackfillBlocked(replica))) {
+        .anyMatch(
+            replica ->
+                !replica.log().hasMemoryForBackfill() && backfills.planner().isBlocked(replica))) {
       warnings.add(
           ("the heap is too small for more index segments, so the brokers serve older times; add"
                   + " heap or nodes, or lower whence.kafka.%s.index-retention")
