@@ -18,6 +18,7 @@ import io.whence.model.TimestampSurvey;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WindowResolution;
 import io.whence.timeline.RecordTally;
+import io.whence.timeline.TimelineHit;
 
 /**
  * Resolves lookups against one log snapshot. Every result is exact: it equals the result of
@@ -70,6 +71,22 @@ public final class LogResolver implements PartitionResolver {
     return timelines != null
         && timelines.canSearchWindowQuickly(
             Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
+  }
+
+  /**
+   * Returns whether an at-or-after or at-or-before lookup needs a timeline that is not in memory.
+   */
+  public static boolean startsOnDisk(LogSnapshot log, Position position, IsolationLevel isolation) {
+    TimelineSearch timelines = log.timelines(isolation);
+    TimelineHit hit = new TimelineHit();
+    if (timelines != null && position instanceof Position.AtOrAfter after) {
+      return timelines.firstAtOrAfter(Math.max(after.targetTimestampMs(), 0), hit)
+          == TimelineSearch.Result.NOT_LOADED;
+    }
+    return timelines != null
+        && position instanceof Position.AtOrBefore before
+        && timelines.lastAtOrBefore(before.targetTimestampMs(), hit, new TimelineHit())
+            == TimelineSearch.Result.NOT_LOADED;
   }
 
   @Override

@@ -13,6 +13,8 @@ import io.whence.service.access.AccessRequest;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
+import io.whence.service.call.CallThreads;
+import io.whence.service.call.CallWorkers;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.ManualEventLoop;
@@ -20,6 +22,7 @@ import io.whence.service.call.OpenSources;
 import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
 import io.whence.service.call.SlicedTask;
+import io.whence.service.call.WorkerPool;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.peer.Peers;
 import io.whence.service.watch.WatchHarness;
@@ -37,10 +40,24 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
 /** Drives the service layer through the gRPC adapters, without a server. */
 public final class GrpcCalls {
+  private static final CallWorkers NO_WORKERS =
+      new CallWorkers() {
+        @Override
+        public void execute(WorkerPool pool, Object owner, Runnable task) {
+          throw new RejectedExecutionException();
+        }
+
+        @Override
+        public long expectedWaitNanos(WorkerPool pool, Object owner) {
+          return 0;
+        }
+      };
+
   public static final Context.Key<Caller> CALLER = GrpcContexts.CALLER;
 
   private GrpcCalls() {}
@@ -104,7 +121,7 @@ public final class GrpcCalls {
         listener,
         AccessControl.NONE.authorize(request).join(),
         Peers.NONE,
-        ManualEventLoop::new);
+        new CallThreads(NO_WORKERS, ManualEventLoop::new, System::nanoTime));
   }
 
   public static InputStream bytes(EncodedMessage message) {

@@ -101,6 +101,15 @@ final class FairPool {
     }
   }
 
+  /** Like {@link #execute}, but drops the task unless that leaves a slot free for other owners. */
+  void executeIfIdle(Object owner, Runnable task) {
+    synchronized (lock) {
+      if (runningTasks + 1 < threads && queuedTasks + 1 < capacity && !pool.isShutdown()) {
+        execute(owner, task);
+      }
+    }
+  }
+
   /** Starts a thread if a task is queued and a slot is free. */
   @GuardedBy("lock")
   private void startThread() {

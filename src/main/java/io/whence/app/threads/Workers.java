@@ -33,6 +33,11 @@ public class Workers implements CallWorkers {
   }
 
   @Override
+  public void executeIfIdle(WorkerPool kind, Object owner, Runnable task) {
+    pool(kind).executeIfIdle(owner, task);
+  }
+
+  @Override
   public long expectedWaitNanos(WorkerPool kind, Object owner) {
     return pool(kind).expectedWaitNanos(owner);
   }

@@ -15,7 +15,6 @@ import io.whence.source.SourceCatalog;
 import io.whence.source.SourceWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The per-call state and services that the dispatcher passes to an operation's handler. Immutable.
@@ -25,8 +24,7 @@ import java.util.function.Supplier;
  * @param brokerWait lets the call wait for broker responses without blocking a thread
  * @param access checks the caller's permissions
  * @param peers the connections to the other Whence nodes
- * @param currentLoop returns the calling thread's event loop, or any event loop if the thread has
- *     none
+ * @param threads the event loops and worker pools
  */
 public record CallScope(
     String rpc,
@@ -38,13 +36,18 @@ public record CallScope(
     CallListener listener,
     CallAccess access,
     Peers peers,
-    Supplier<EventLoop> currentLoop) {
+    CallThreads threads) {
   public Caller caller() {
     return context.caller();
   }
 
   public Cancellation cancellation() {
     return context;
+  }
+
+  /** Offers work to an idle lookup worker. It is dropped if there is none. */
+  public void offerToIdleWorker(Runnable task) {
+    threads.workers().executeIfIdle(WorkerPool.LOOKUPS, caller().connection(), task);
   }
 
   /**

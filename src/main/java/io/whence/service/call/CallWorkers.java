@@ -15,4 +15,7 @@ public interface CallWorkers {
 
   /** Estimates a new task's queue time from recent task durations. */
   long expectedWaitNanos(WorkerPool pool, Object owner);
+
+  /** Runs optional work if a thread is free for it, and otherwise drops it. */
+  default void executeIfIdle(WorkerPool pool, Object owner, Runnable task) {}
 }

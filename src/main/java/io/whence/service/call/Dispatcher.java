@@ -253,7 +253,7 @@ public final class Dispatcher {
         peer == null ? context.caller().trace().decorate(listener) : listener.internalErrorsOnly(),
         access,
         peer == null ? peers : Peers.NONE,
-        threads.currentLoop());
+        threads);
   }
 
   private static <Q, R> Uni<R> runOnWorker(

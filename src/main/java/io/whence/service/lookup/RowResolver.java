@@ -85,7 +85,7 @@ final class RowResolver {
           return false;
         }
         scope.cancellation().check();
-        positionResult.set(resolver.resolveFromLog(log, position, isolation, scope.cancellation()));
+        positionResult.set(batch.resolveFromLog(query, row, log, scope));
       }
       store(
           query,

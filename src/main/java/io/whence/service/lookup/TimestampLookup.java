@@ -244,7 +244,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   public CompletableFuture<?> awaitedFuture() {
     BrokerWait wait = scope.brokerWait();
     return lookups()
-        .startConfirmation(onWorker ? wait : wait.resumingOn(scope.currentLoop().get()));
+        .startConfirmation(onWorker ? wait : wait.resumingOn(scope.threads().currentLoop().get()));
   }
 
   @Override

@@ -157,7 +157,7 @@ class EstimateIT {
                     base.listener(),
                     base.access(),
                     base.peers(),
-                    base.currentLoop())));
+                    base.threads())));
   }
 
   private TimePoint edge(int bucket) {
