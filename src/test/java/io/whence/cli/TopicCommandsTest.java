@@ -63,6 +63,17 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
+  void describeTopicLargerThanMemory_showsTheTimeFromWhichAllPartitionsAreInMemory() {
+    DescribeTopicResponse.Builder response = DescribeTopicResponse.newBuilder().setTopic(ORDERS);
+    response.addPartitionsBuilder().getPreloadBuilder().setInMemoryFromMs(1_600_000_000_000L);
+    response.addPartitionsBuilder().getPreloadBuilder().setInMemoryFromMs(1_700_000_000_000L);
+    server.answer(response.build());
+
+    assertThat(run("describe", "--topic", "orders")).isZero();
+    assertThat(out.toString()).contains("timestamp lookups: from memory since 2023-11-1");
+  }
+
+  @Test
   void describePartiallyIndexedPartition_showsTheFirstIndexedOffset() {
     server.answer(
         DescribeTopicResponse.newBuilder()

@@ -422,7 +422,7 @@ class SegmentTimelineTest {
     long fromMs = START_MS + 4_000_000;
 
     assertThat(late.isCheapWindow(0, fromMs, fromMs + 60_000)).isTrue();
-    assertThat(late.isCheapWindow(1, fromMs, fromMs + 60_000)).isFalse();
+    assertThat(late.isCheapWindow(399_000, fromMs, fromMs + 60_000)).isFalse();
   }
 
   @Test

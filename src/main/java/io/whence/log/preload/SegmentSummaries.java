@@ -18,7 +18,7 @@ import java.util.List;
  * </ul>
  */
 final class SegmentSummaries {
-  /** The heap of a stored segment, including an open file and a READ_COMMITTED view. */
+  /** A stored segment takes about 1 kB of heap, and 1.5 kB while its file is open. */
   static final int SEGMENT_BYTES = 1280;
 
   private final long limitBytes;

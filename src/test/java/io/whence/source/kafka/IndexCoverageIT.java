@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
+import io.whence.log.index.BlockIndexCache;
+import io.whence.log.index.LogMemory;
+import io.whence.log.index.TimelineBudget;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -42,6 +45,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -331,6 +335,45 @@ class IndexCoverageIT {
     source.indexing().requestIndex(topic, 0);
     awaitIndexFrom(0);
     assertThat(fetchedBytes).as("the old replica is reused").hasValue(0);
+  }
+
+  @Test
+  void segmentsDroppedForMemory_areBackfilledOnlyOnceMemoryIsFree() throws IOException {
+    create("delete");
+    restart(new StartPoint.Ago(Duration.ofHours(250)), IndexLimits.DEFAULT);
+    awaitIndexFrom(50);
+    closeSource();
+    AtomicBoolean hasMemory = new AtomicBoolean(true);
+    TimelineBudget budget =
+        new TimelineBudget() {
+          @Override
+          public boolean tryReserveAtOpen(long memoryBytes) {
+            return true;
+          }
+
+          @Override
+          public boolean allowsBackfill() {
+            return hasMemory.get();
+          }
+        };
+    rig =
+        KafkaSourceRig.open(
+            directory(),
+            broker.bootstrapServers(),
+            topic,
+            new LogMemory(new BlockIndexCache(0), budget));
+    source = rig.source();
+    awaitIndexFrom(0);
+
+    hasMemory.set(false);
+    assertThat(source.preloadedLogs()).filteredOn(log -> log.shrink().test(1)).hasSize(1);
+    await()
+        .atMost(LIMIT)
+        .until(() -> source.warnings().toString().contains("the heap is too small"));
+    awaitIndexFrom(50);
+
+    hasMemory.set(true);
+    awaitIndexFrom(0);
   }
 
   @Test

@@ -82,6 +82,40 @@ public final class KafkaSourceRig implements AutoCloseable {
         options.resources().scheduler(), KafkaSource.open("cluster", options, membership));
   }
 
+  /** Replicates whole topics with the given memory limits. */
+  static KafkaSourceRig open(
+      Path directory, String bootstrapServers, String topics, LogMemory memory) throws IOException {
+    KafkaOptions defaults =
+        options(
+            directory,
+            Map.of("bootstrap.servers", bootstrapServers),
+            new StartPoint.Earliest(),
+            topics,
+            Duration.ofMillis(250),
+            IndexLimits.DEFAULT,
+            KafkaEvents.NOOP);
+    KafkaOptions.Resources resources =
+        new KafkaOptions.Resources(
+            InstantSource.system(),
+            defaults.resources().scheduler(),
+            Thread::new,
+            KafkaEvents.NOOP,
+            LogEvents.NOOP,
+            memory);
+    return open(
+        new KafkaOptions(
+            directory,
+            defaults.client(),
+            defaults.topics(),
+            defaults.start(),
+            defaults.timing(),
+            defaults.lanes(),
+            resources,
+            defaults.limits(),
+            false),
+        Optional.empty());
+  }
+
   /** Opens the source as one node of a Whence cluster. */
   public static KafkaSourceRig join(
       Path directory,

@@ -12,8 +12,12 @@ import io.whence.bench.lookup.KafkaSocket;
 import io.whence.bench.lookup.LookupRequest;
 import io.whence.bench.lookup.WrongResultException;
 import io.whence.testkit.BytesMarshaller;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.DescribeTopicResponse;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.Origin;
+import io.whence.v1.PartitionDescription;
+import io.whence.v1.PreloadState;
 import io.whence.v1.ResolveTimestampResponse;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
@@ -89,6 +93,25 @@ record CheckedCalls(History history, Channels channels, KafkaSocket kafka)
     }
     check(lookup, results);
     return true;
+  }
+
+  /** Returns the share of the history that DescribeTopic reports as in memory, on average. */
+  double shareInMemory() throws IOException {
+    Response response =
+        call(
+            LogServiceGrpc.getDescribeTopicMethod(),
+            DescribeTopicRequest.newBuilder().setTopic(History.TOPIC).build());
+    double onDisk = 0;
+    for (PartitionDescription partition :
+        DescribeTopicResponse.parseFrom(response.bytes()).getPartitionsList()) {
+      PreloadState preload = partition.getPreload();
+      if (preload.hasInMemoryFromMs() != preload.getUnloadedSegmentCount() > 0) {
+        throw new WrongResultException("inconsistent preload state: " + preload);
+      }
+      long fromMs = Math.min(preload.getInMemoryFromMs(), history.timeAt(1));
+      onDisk += history.firstAtOrAfter(partition.getPartition(), fromMs);
+    }
+    return 1 - onDisk / history.totalRecords();
   }
 
   long atOrAfter(LookupRequest lookup) throws IOException {

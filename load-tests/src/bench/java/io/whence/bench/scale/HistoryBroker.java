@@ -26,7 +26,6 @@ record HistoryBroker(KafkaBroker process, History history) {
   private static final String END_FILE = "history-end-ms";
 
   private static final int TIME_LIMIT_MS = 300_000;
-  private static final Duration CONSUME_LIMIT = Duration.ofSeconds(10);
 
   /** Starts a broker on the directory's history. Without one, it replaces the whole directory. */
   static HistoryBroker start(Row row, Path directory) throws IOException {
@@ -76,7 +75,7 @@ record HistoryBroker(KafkaBroker process, History history) {
   }
 
   /** Returns the records per second of a default consumer that discards them. */
-  double consumerRate() {
+  double consumerRate(Duration limit) {
     Map<String, Object> settings = Map.of("bootstrap.servers", process.bootstrapServers());
     try (var consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -84,9 +83,8 @@ record HistoryBroker(KafkaBroker process, History history) {
       history.topicPartitions().forEach(partition -> consumer.seek(partition, 0));
       long records = consumer.poll(Duration.ofMillis(TIME_LIMIT_MS)).count();
       long start = System.nanoTime();
-      while (records < history.totalRecords()
-          && System.nanoTime() - start < CONSUME_LIMIT.toNanos()) {
-        records += consumer.poll(CONSUME_LIMIT).count();
+      while (records < history.totalRecords() && System.nanoTime() - start < limit.toNanos()) {
+        records += consumer.poll(limit).count();
       }
       return records * 1e9 / (System.nanoTime() - start);
     }

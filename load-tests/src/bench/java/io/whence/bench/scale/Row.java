@@ -23,6 +23,13 @@ record Row(long records, int partitions, String heap, boolean sidecar) {
           "-Dwhence.kafka.prod.lag-interval=0s",
           "-Dwhence.kafka.prod.bandwidth=1G");
 
+  /** In 64 MB, G1 is slow, and two Fetch responses of the default size would take a quarter. */
+  private static final List<String> MINIATURE_OPTIONS =
+      List.of(
+          "-XX:+UseSerialGC",
+          "-XX:NewRatio=4",
+          "-Dwhence.kafka.prod.client.fetch.max.bytes=2000000");
+
   Row {
     if (records < 1_000_000) {
       throw new IllegalArgumentException("--records must be at least 1m");
@@ -40,6 +47,7 @@ record Row(long records, int partitions, String heap, boolean sidecar) {
       case "100m" -> new Row(100_000_000, 48, "1g", false);
       case "1b" -> new Row(1_000_000_000, 48, "1g", false);
       case "1b-5000" -> new Row(1_000_000_000, 5_000, "1g", false);
+      case "miniature" -> new Row(170_000_000, 48, "64m", false);
       case "sidecar" -> new Row(200_000_000, 63, "128m", true);
       default ->
           throw new IllegalArgumentException("--rows: '" + name + "' is not one of " + NAMES);
@@ -48,17 +56,22 @@ record Row(long records, int partitions, String heap, boolean sidecar) {
 
   List<String> jvmOptions() {
     List<String> options = new ArrayList<>(sidecar ? SIDECAR_OPTIONS : SERVER_OPTIONS);
+    if (!sidecar && heap.equals("64m")) {
+      options = new ArrayList<>(MINIATURE_OPTIONS);
+    }
     options.addAll(
         List.of(
             "-Xms" + heap,
             "-Xmx" + heap,
             "-XX:+ExitOnOutOfMemoryError",
+            "-Dwhence.preload.warm-up=0s", // It would hide the differences between restarts.
             "-XX:ActiveProcessorCount=2"));
+
     return options;
   }
 
   Map<String, String> environment() {
-    return sidecar ? Map.of("MALLOC_ARENA_MAX", "2", "WHENCE_INDEX_CACHE_MEMORY", "8M") : Map.of();
+    return sidecar ? Map.of("MALLOC_ARENA_MAX", "2") : Map.of();
   }
 
   /** Omits the heap, so that kept data can be opened with another one. */

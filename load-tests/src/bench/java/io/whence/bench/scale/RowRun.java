@@ -64,7 +64,7 @@ final class RowRun {
       if (Files.exists(replicas)) {
         withServer("first", this::reopen);
       } else {
-        double consumerRate = broker.consumerRate();
+        double consumerRate = broker.consumerRate(Duration.ofSeconds(options.quick() ? 1 : 10));
         figures.put("Bare consumer, million records/s", consumerRate / 1e6);
         withServer("first", (server, calls) -> index(server, calls, consumerRate));
       }
@@ -148,6 +148,7 @@ final class RowRun {
 
   private void afterStop(MonitoredServer server, CheckedCalls calls) throws Exception {
     measureStart("after a clean stop", server, calls);
+    figures.put("History in memory, %", 100 * calls.shareInMemory());
     LookupLatencies latencies = new LookupLatencies(server, calls, figures);
     latencies.warmUp(Duration.ofSeconds(options.quick() ? 2 : 20));
     latencies.measureWarm(options.quick() ? 50 : 300);

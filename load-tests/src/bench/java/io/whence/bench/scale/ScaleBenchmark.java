@@ -27,8 +27,6 @@ final class ScaleBenchmark implements Callable<Integer> {
   /** A strong reference keeps the logger, and so its level, from being garbage collected. */
   private static final Logger ROOT_LOG = Logger.getLogger("");
 
-  private static final long QUICK_RECORDS = 5_000_000;
-
   @Option(names = "--rows", split = ",")
   private List<String> names = new ArrayList<>();
 
@@ -115,14 +113,17 @@ final class ScaleBenchmark implements Callable<Integer> {
   }
 
   private List<Row> rows() {
-    boolean resized = quick || records.isPresent() || partitions.isPresent() || heap.isPresent();
+    boolean resized = records.isPresent() || partitions.isPresent() || heap.isPresent();
     List<String> defaults = resized ? Row.NAMES.subList(0, 1) : Row.NAMES;
+    if (quick) {
+      defaults = List.of("miniature");
+    }
     return (names.isEmpty() ? defaults : names).stream().map(Row::named).map(this::resize).toList();
   }
 
   private Row resize(Row row) {
     return new Row(
-        records.map(ScaleBenchmark::count).orElse(quick ? QUICK_RECORDS : row.records()),
+        records.map(ScaleBenchmark::count).orElse(row.records()),
         partitions.orElse(row.partitions()),
         heap.orElse(row.heap()),
         row.sidecar());
