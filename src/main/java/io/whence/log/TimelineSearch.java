@@ -91,8 +91,14 @@ public final class TimelineSearch {
    * SegmentTimeline#isCheapWindow}.
    */
   public boolean canSearchWindowQuickly(long fromMs, long toMs) {
+    int first = firstSegmentAtOrAfter(fromMs);
     int end = lastSegmentAtOrBefore(toMs - 1);
-    for (int segmentIndex = firstSegmentAtOrAfter(fromMs); segmentIndex <= end; segmentIndex++) {
+    if (first > end) {
+      // The outcome of a window between two segments depends on both.
+      return (end < 0 || slot(end).timeline() != null)
+          && (first > lastIndex || slot(first).timeline() != null);
+    }
+    for (int segmentIndex = first; segmentIndex <= end; segmentIndex++) {
       SegmentTimeline timeline = slot(segmentIndex).timeline();
       if (timeline == null || !timeline.isCheapWindow(logStartOffset, fromMs, toMs)) {
         return false;

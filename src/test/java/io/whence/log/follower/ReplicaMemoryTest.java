@@ -13,6 +13,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Origin;
 import io.whence.model.Position;
 import io.whence.model.Resolution;
+import io.whence.model.TimeWindow;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.ReplicaOracle;
 import io.whence.testkit.BudgetedReplicas;
@@ -210,6 +211,24 @@ class ReplicaMemoryTest {
             .isGreaterThanOrEqualTo(30_000);
       }
       assertThat(replicas.warnings).as("rebuilt indexes").isEmpty();
+    }
+  }
+
+  @Test
+  void emptyWindowNextToAnEvictedSegment_doesNotCountAsInMemory() throws IOException {
+    try (BudgetedReplicas replicas = new BudgetedReplicas(directory, 1 << 30, Runnable::run)) {
+      FollowedLog log = replicas.open(0, 10_000);
+      LEADER.feed(log, 2_000);
+      TimeWindow beforeStart = new TimeWindow(0, 1);
+      assertThat(
+              LogResolver.isInMemory(log.snapshot(), beforeStart, IsolationLevel.READ_UNCOMMITTED))
+          .isTrue();
+
+      log.snapshot().segment(0).slot().evict();
+
+      assertThat(
+              LogResolver.isInMemory(log.snapshot(), beforeStart, IsolationLevel.READ_UNCOMMITTED))
+          .isFalse();
     }
   }
 
