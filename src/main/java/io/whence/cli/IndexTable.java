@@ -62,7 +62,7 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
     output.table(table);
     output.line("");
     output.note(
-        "the records, timestamp and bytes (size on disk) columns cover only indexed records");
+        "the records, timestamp and bytes (size of the log files) columns cover only indexed records");
     output.note(
         "coverage is the share of offsets indexed; progress refers to the running download");
   }

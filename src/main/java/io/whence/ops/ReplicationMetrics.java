@@ -219,7 +219,7 @@ final class ReplicationMetrics implements KafkaEvents {
     StringBuilder notes = new StringBuilder();
     if (index.memoryBytes() > index.budgetBytes()) {
       notes.append(
-          "; the newest %s of the index stay in memory, and older lookups read the disk"
+          "; all sources share %s of index memory, so lookups of older times read the disk"
               .formatted(ByteSizes.format(index.budgetBytes())));
     }
     if (download.partitionsOfUnknownSize() > 0) {
@@ -241,12 +241,13 @@ final class ReplicationMetrics implements KafkaEvents {
           .append(".start, .index-retention or .bandwidth");
     }
     LOG.infof(
-        "expected download: source=%s offsets=%d megabytes=%d indexMemoryMegabytes=%d"
+        "expected download: source=%s offsets=%d megabytes=%d indexMemoryMegabytes=%d-%d"
             + " diskMegabytes=%d-%d%s",
         sourceName,
         download.offsets(),
         Math.round(download.bytes() / 1e6),
         Math.round(index.memoryBytes() / 1e6),
+        Math.round(index.maxMemoryBytes() / 1e6),
         Math.round(index.minDiskBytes() / 1e6),
         Math.round(index.maxDiskBytes() / 1e6),
         notes);

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one read of a block at the start or end of a time window reveals: the block's first and last
- * matching record, and its record counts. It saves the count a second read. Not thread-safe.
+ * Summarizes a block at the start or end of a time window: the block's first and last matching
+ * record, and its record counts. It saves the count a second read. Not thread-safe.
  */
 final class WindowEdge implements RecordVisitor {
   private final TimeWindow window;

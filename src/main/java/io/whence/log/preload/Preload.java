@@ -54,7 +54,7 @@ public final class Preload implements TimelineBudget {
 
   private static final Duration MIN_PASS_INTERVAL = Duration.ofSeconds(1);
 
-  /** Held during a pass. It is acquired before any other lock, and never by readers. */
+  /** Held during a pass. It is acquired before any log's lock, and never by readers. */
   private final Object passLock = new Object();
 
   private final PreloadOptions options;

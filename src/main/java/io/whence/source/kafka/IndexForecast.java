@@ -13,21 +13,28 @@ import java.util.Optional;
 /**
  * The expected size of a source's index once its startup download has finished.
  *
- * @param memoryBytes the memory that all timelines would need
+ * @param memoryBytes the memory that all timelines would need with ordinary jitter
+ * @param maxMemoryBytes the same if records are often hours late
  * @param budgetBytes the memory that the timelines of all sources may use
  * @param minDiskBytes the disk space if producers send large batches
  * @param maxDiskBytes the disk space if each batch has one record
  * @param volumeBytes the disk space that the index has already, plus the free space
  */
 public record IndexForecast(
-    long memoryBytes, long budgetBytes, long minDiskBytes, long maxDiskBytes, long volumeBytes) {
-  /** For timestamps with ordinary jitter. */
+    long memoryBytes,
+    long maxMemoryBytes,
+    long budgetBytes,
+    long minDiskBytes,
+    long maxDiskBytes,
+    long volumeBytes) {
+
   private static final double MEMORY_BYTES_PER_RECORD = 1.2;
+  private static final int MAX_MEMORY_BYTES_PER_RECORD = 6;
 
   /** A record without its key and value, and its share of the index files. */
   private static final int MIN_DISK_BYTES_PER_RECORD = 9;
 
-  private static final int MAX_DISK_BYTES_PER_RECORD = 13;
+  private static final int MAX_DISK_BYTES_PER_RECORD = 18;
 
   /** Estimates the index that results from adding a download to the stored replicas. */
   static IndexForecast of(
@@ -44,6 +51,7 @@ public record IndexForecast(
     }
     return new IndexForecast(
         timelineBytes + Math.round(download.offsets() * MEMORY_BYTES_PER_RECORD),
+        timelineBytes + download.offsets() * MAX_MEMORY_BYTES_PER_RECORD,
         budgetBytes,
         storedBytes + download.offsets() * MIN_DISK_BYTES_PER_RECORD,
         storedBytes + download.offsets() * MAX_DISK_BYTES_PER_RECORD + headerBytes,

@@ -22,14 +22,14 @@ class IndexForecastTest {
             billionRecords(1000 * GB, 0, 20 * GB)
                 .volumeWarning("prod", Path.of("/data"))
                 .orElseThrow())
-        .contains("/data", "9.0 GB to 74.0 GB", "20.0 GB is available", "whence.kafka.prod.topics");
-    assertThat(billionRecords(1000 * GB, 0, 74 * GB).volumeWarning("prod", Path.of("/data")))
+        .contains("/data", "9.0 GB to 79.0 GB", "20.0 GB is available", "whence.kafka.prod.topics");
+    assertThat(billionRecords(1000 * GB, 0, 79 * GB).volumeWarning("prod", Path.of("/data")))
         .isEmpty();
   }
 
   @Test
   void smallDownload_rulesOutSingleRecordBatchesOnlyIfItsSizeIsKnown() {
-    assertThat(billionRecords(10 * GB, 0, 0).maxDiskBytes()).isEqualTo(23 * GB);
-    assertThat(billionRecords(10 * GB, 1, 0).maxDiskBytes()).isEqualTo(74 * GB);
+    assertThat(billionRecords(10 * GB, 0, 0).maxDiskBytes()).isEqualTo(28 * GB);
+    assertThat(billionRecords(10 * GB, 1, 0).maxDiskBytes()).isEqualTo(79 * GB);
   }
 }
