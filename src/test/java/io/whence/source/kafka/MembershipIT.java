@@ -184,7 +184,9 @@ class MembershipIT {
   }
 
   private List<Integer> hosted(String name) {
-    return source(name).preloadedLogs().stream().map(log -> log.partition().partition()).toList();
+    return source(name).replication().replicas(each -> true).stream()
+        .map(replica -> replica.partition().partition())
+        .toList();
   }
 
   private static void eventually(ThrowingRunnable assertion) {
