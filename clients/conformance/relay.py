@@ -44,6 +44,7 @@ class Relay:
         self._loop = asyncio.new_event_loop()
         self._thread = threading.Thread(target=self._run, daemon=True)
         self._listening = threading.Event()
+        self.message_read = threading.Event()  # A stream ends only once this is set, or gRPC could drop the message.
 
     def __enter__(self):
         self._thread.start()
@@ -79,7 +80,10 @@ class Relay:
             await self._refuse(reader, writer)
             return
         server_reader, server_writer = await asyncio.open_connection("127.0.0.1", self.port)
-        answers = _until(self.last, server_reader, writer) if number <= self.lost else _all(server_reader, writer)
+        if number <= self.lost:
+            answers = _until(self.last, server_reader, writer, self.message_read)
+        else:
+            answers = _all(server_reader, writer)
         requests = self._requests(reader, server_writer, self.forgotten if number > self.lost else b"", sent)
         ways = [asyncio.create_task(requests), asyncio.create_task(answers)]
         try:
@@ -143,7 +147,7 @@ def _first_message(frame):
     return len(message).to_bytes(3, "big") + bytes([DATA, 0]) + frame[5:FRAME_HEADER] + message
 
 
-async def _until(last, reader, writer):
+async def _until(last, reader, writer, message_read):
     """Passes frames on, before the first HEADERS, or up to the first message in a DATA."""
     with contextlib.suppress(OSError, asyncio.IncompleteReadError):
         while True:
@@ -155,6 +159,7 @@ async def _until(last, reader, writer):
             writer.write(data)
             await writer.drain()
             if kind == DATA == last:
+                await asyncio.to_thread(message_read.wait)
                 writer.write_eof()
                 await asyncio.sleep(GRACE_SECONDS)
                 return
