@@ -29,6 +29,7 @@ import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.PrefixBoundProber;
 import io.whence.source.kafka.replica.ReplicaFetchers;
+import io.whence.source.kafka.replica.ReplicaOptions;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.replica.StartOffsets;
@@ -317,19 +318,19 @@ final class KafkaComponents {
     boolean usesConfiguredStart =
         !options.start().isEager() || topics.wasInFirstListing(id, log.partition().partition());
     boolean hasRateLimit = options.limits().bytesPerSecond().isPresent();
-    FollowedPartition partition =
-        new FollowedPartition(
-            name,
-            id,
-            log,
-            new ResetOffsetLookup(usesConfiguredStart ? configuredStart : earliestStart, fetchers),
+    KafkaEvents events = options.resources().events();
+    ReplicaOptions replicaOptions =
+        new ReplicaOptions(
             options.timing().maxStaleness(),
             hasRateLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
-            !hasRateLimit);
-    eventIndex.ifPresent(index -> partition.storeEventTime(index.batches(log.partition().topic())));
-    partition.reportTruncationsTo(
-        (previousEnd, newEnd) ->
-            options.resources().events().logTruncated(name, log.partition(), previousEnd, newEnd));
+            !hasRateLimit,
+            eventIndex.map(index -> index.batches(log.partition().topic())).orElse(null),
+            (previousEnd, newEnd) ->
+                events.logTruncated(name, log.partition(), previousEnd, newEnd),
+            System::nanoTime);
+    var resets =
+        new ResetOffsetLookup(usesConfiguredStart ? configuredStart : earliestStart, fetchers);
+    FollowedPartition partition = new FollowedPartition(name, id, log, resets, replicaOptions);
     partition.compaction().restore();
     return partition;
   }

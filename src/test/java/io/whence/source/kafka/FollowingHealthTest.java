@@ -2,7 +2,6 @@ package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.kafka.Bandwidth;
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.file.LogEvents;
@@ -17,6 +16,7 @@ import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
+import io.whence.source.kafka.replica.TestPartitions;
 import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,9 +65,7 @@ class FollowingHealthTest {
               new TopicId(new UUID(1, 2)),
               log,
               new ResetOffsetLookup(null, null),
-              MAX,
-              Bandwidth.UNLIMITED,
-              false));
+              TestPartitions.options(MAX)));
     }
   }
 

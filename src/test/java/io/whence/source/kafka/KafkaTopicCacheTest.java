@@ -3,7 +3,6 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whence.kafka.Bandwidth;
 import io.whence.log.file.DirectoryLock;
 import io.whence.log.file.LogEvents;
 import io.whence.log.segment.LogEnvironment;
@@ -13,6 +12,7 @@ import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
+import io.whence.source.kafka.replica.TestPartitions;
 import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,9 +54,7 @@ class KafkaTopicCacheTest {
                   id,
                   log,
                   new ResetOffsetLookup(null, null),
-                  Duration.ofSeconds(1),
-                  Bandwidth.UNLIMITED,
-                  false);
+                  TestPartitions.options(Duration.ofSeconds(1)));
             },
             new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()))),
         (name, id) -> Integer.MAX_VALUE);

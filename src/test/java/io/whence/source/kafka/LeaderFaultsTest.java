@@ -23,6 +23,7 @@ import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.replica.FakeLeaders;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ReplicaFetchers;
+import io.whence.source.kafka.replica.ReplicaOptions;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
@@ -71,7 +72,7 @@ class LeaderFaultsTest {
     log.append(15);
     topics.update(Map.of("t", new KafkaAdmin.Topic(id, 1, System.nanoTime())), () -> false);
     replica = topics.partitions().get(0);
-    replica.reportTruncationsTo((from, to) -> truncations.add(from + " to " + to));
+
     cluster.runUntil(replica::isCaughtUp);
   }
 
@@ -91,9 +92,13 @@ class LeaderFaultsTest {
                     topicId,
                     localLog,
                     new ResetOffsetLookup(start, fetchers),
-                    Duration.ofMinutes(1),
-                    Bandwidth.UNLIMITED,
-                    false),
+                    new ReplicaOptions(
+                        Duration.ofMinutes(1),
+                        Bandwidth.UNLIMITED,
+                        false,
+                        null,
+                        (from, to) -> truncations.add(from + " to " + to),
+                        System::nanoTime)),
             fetchers);
     return new KafkaTopicCache("prod", store, (name, topicId) -> Integer.MAX_VALUE);
   }

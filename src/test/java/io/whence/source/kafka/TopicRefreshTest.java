@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.whence.kafka.Bandwidth;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.index.LogMemory;
@@ -22,6 +21,7 @@ import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
+import io.whence.source.kafka.replica.TestPartitions;
 import io.whence.testkit.LogEnvironments;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -158,7 +158,7 @@ class TopicRefreshTest {
       throw new IllegalStateException(e);
     }
     return new FollowedPartition(
-        "prod", id, log, new ResetOffsetLookup(null, null), LIMIT, Bandwidth.UNLIMITED, false);
+        "prod", id, log, new ResetOffsetLookup(null, null), TestPartitions.options(LIMIT));
   }
 
   private SourceHealth currentHealth() {

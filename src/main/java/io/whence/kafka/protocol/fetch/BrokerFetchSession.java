@@ -11,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.ClientResponse;
@@ -30,13 +29,7 @@ import org.jspecify.annotations.Nullable;
  * ReadReplica}. At most one request is in flight, and no request is sent while two responses are
  * still waiting to be processed by the worker thread. Confined to the I/O thread.
  *
- * <p>After a small response, the next Fetch is delayed briefly. If a client's offset lookup needs a
- * partition's latest records during that delay, an <i>expedited</i> Fetch is sent immediately. An
- * expedited Fetch is a sessionless request that includes only the partitions that such lookups
- * need.
- *
- * <p>While no caller needs fresh replicas and all partitions have caught up, the delay lasts for
- * the longer <i>idle interval</i>.
+ * <p>{@link FetchSchedule} decides when a regular or an expedited Fetch is due.
  *
  * <p>Requests and responses visit only the partitions that are not {@linkplain
  * PartitionFeed#settled settled}, so their cost follows the traffic.
@@ -44,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class BrokerFetchSession {
   private static final long NO_TIMEOUT_MS = Long.MAX_VALUE;
   private static final long CONNECT_POLL_MS = 20;
-  private static final long DEMAND_POLL_MS = 25;
+
   private static final long RACK_SUSPENSION_MS = 30_000;
 
   private final FetcherContext context;
@@ -54,7 +47,7 @@ final class BrokerFetchSession {
   private final FetchBudget budget;
   private final FetchPacer pacer = new FetchPacer();
   private final Set<PartitionFetchState> unsettled = new LinkedHashSet<>();
-  private final Set<PartitionFetchState> settled = new LinkedHashSet<>();
+  private final FetchSchedule schedule;
   private final Function<Node, BrokerFetchSession> sessionForBroker;
   private Node node;
   private long rackSuspendedUntilMs;
@@ -65,19 +58,9 @@ final class BrokerFetchSession {
 
   private int rotation;
 
-  /** The end of the backoff after a failure. No Fetch is sent before this time. */
-  private long notBeforeMs;
-
   /** The last failure of the whole session. Null if a Fetch was sent since then. */
   private @Nullable KafkaFault sessionFault;
 
-  /** The end of the delay after a small response. Only expedited Fetches are sent before it. */
-  private long pausedUntilMs;
-
-  /** The start of the idle interval, or empty if the next Fetch must not wait for it. */
-  private OptionalLong idleSinceMs = OptionalLong.empty();
-
-  private boolean expediteRequested;
   private int failures;
   private int loginFailures;
   private boolean connectionFailureHandled;
@@ -103,22 +86,25 @@ final class BrokerFetchSession {
     this.node = node;
     budget = new FetchBudget(context.limits());
     clock = new SessionClock(context.nanos());
+    schedule = new FetchSchedule(() -> context.idleIntervalMs().applyAsLong(partitionCount()));
   }
 
   void add(PartitionFetchState state) {
     // An idle session does not reconnect, so a failure from before this point may be long over.
     connectionFailureHandled |= partitionCount() == 0;
     unsettled.add(state);
-    idleSinceMs = OptionalLong.empty();
+    schedule.endIdleInterval();
   }
 
   private int partitionCount() {
-    return unsettled.size() + settled.size();
+    return unsettled.size() + session.settledCount();
   }
 
   /** Returns the failure that the session is backing off from, which can take a minute. */
   Optional<KafkaFault> backoffCause(long nowMs) {
-    return nowMs < notBeforeMs ? Optional.ofNullable(sessionFault) : Optional.empty();
+    return schedule.remainingBackoffMs(nowMs) > 0
+        ? Optional.ofNullable(sessionFault)
+        : Optional.empty();
   }
 
   void remove(PartitionFetchState state) {
@@ -128,15 +114,14 @@ final class BrokerFetchSession {
 
   /** Stops confirming a partition through the clock, before the clock next advances. */
   void unsettle(PartitionFetchState state) {
-    if (settled.remove(state)) {
+    if (session.unsettle(state)) {
       unsettled.add(state);
-      session.unsettle(state.partition());
       state.feed().unsettled(clock);
     }
   }
 
   private void unsettleAll() {
-    List.copyOf(settled).forEach(this::unsettle);
+    session.settled().forEach(requested -> unsettle(requested.state()));
   }
 
   /** Updates the broker's address from new metadata. */
@@ -149,29 +134,19 @@ final class BrokerFetchSession {
     if (inFlight != null || pendingDeliveries > 1) {
       return NO_TIMEOUT_MS;
     }
-    if (nowMs < notBeforeMs) {
-      return notBeforeMs - nowMs;
+    long backoffMs = schedule.remainingBackoffMs(nowMs);
+    if (backoffMs > 0) {
+      return backoffMs;
     }
-    long idleUntilMs =
-        idleSinceMs.isEmpty()
-            ? 0
-            : idleSinceMs.getAsLong() + context.idleIntervalMs().applyAsLong(partitionCount());
-    boolean isPaused = nowMs < Math.max(pausedUntilMs, idleUntilMs);
-    if (expediteRequested && (isPaused || idleSinceMs.isPresent())) {
-      if (!isPaused) {
-        // One expedited Fetch may precede the slower regular one, but no more.
-        idleSinceMs = OptionalLong.empty();
-      }
+    if (schedule.takeExpeditedFetch(nowMs)) {
       expedite(nowMs);
       if (inFlight != null) {
         return NO_TIMEOUT_MS;
       }
     }
-    if (nowMs < pausedUntilMs) {
-      return pausedUntilMs - nowMs;
-    }
-    if (nowMs < idleUntilMs) {
-      return Math.min(DEMAND_POLL_MS, idleUntilMs - nowMs);
+    long pauseMs = schedule.regularDelayMs(nowMs);
+    if (pauseMs > 0) {
+      return pauseMs;
     }
     long waitMs = nextDueMs(nowMs);
     if (waitMs > 0) {
@@ -183,11 +158,11 @@ final class BrokerFetchSession {
     }
     // Check again soon, because the connection attempt may be held up by a slow metadata update.
     long delay = Math.min(CONNECT_POLL_MS, client.delayMs(node));
-    return Math.max(delay, notBeforeMs - nowMs);
+    return Math.max(delay, schedule.remainingBackoffMs(nowMs));
   }
 
   private long nextDueMs(long nowMs) {
-    long waitMs = settled.isEmpty() ? NO_TIMEOUT_MS : 0;
+    long waitMs = session.settledCount() == 0 ? NO_TIMEOUT_MS : 0;
     for (PartitionFetchState state : unsettled) {
       waitMs = Math.min(waitMs, dueInMs(state, nowMs));
     }
@@ -224,7 +199,7 @@ final class BrokerFetchSession {
     if (client.hasFailed(node) && !connectionFailureHandled) {
       connectionFailureHandled = true;
       handleConnectionFailure(nowMs);
-      if (nowMs < notBeforeMs) {
+      if (schedule.remainingBackoffMs(nowMs) > 0) {
         return false;
       }
     }
@@ -247,7 +222,7 @@ final class BrokerFetchSession {
   }
 
   private void loginRejected(AuthenticationException rejection, long nowMs) {
-    notBeforeMs = nowMs + context.limits().backoff().loginMillis(++loginFailures);
+    schedule.backOffUntil(nowMs + context.limits().backoff().loginMillis(++loginFailures));
     fail(
         ErrorReason.NOT_AUTHORIZED,
         brokerName() + " failed to authenticate this server: " + rejection.getMessage());
@@ -307,17 +282,17 @@ final class BrokerFetchSession {
   }
 
   void requestImmediateFetch() {
-    expediteRequested = true;
+    schedule.requestExpeditedFetch();
   }
 
   private void expedite(long nowMs) {
-    expediteRequested = false;
+
     Map<TopicPartition, RequestedPartition> requestedPartitions = new LinkedHashMap<>();
     for (PartitionFetchState state : unsettled) {
       if (state.shouldExpediteFetch() && dueInMs(state, nowMs) == 0) {
         requestedPartitions.put(state.partition(), state.toRequestedPartition(this));
       } else if (state.isAwaited()) {
-        idleSinceMs = OptionalLong.empty();
+        schedule.endIdleInterval();
       }
     }
     if (!requestedPartitions.isEmpty() && connect(nowMs)) {
@@ -347,7 +322,7 @@ final class BrokerFetchSession {
       loginRejected(response.authenticationException(), nowMs);
     } else if (response.versionMismatch() != null) {
       fetch.handler().restart();
-      notBeforeMs = nowMs + context.limits().backoff().authFailureDelay().toMillis();
+      schedule.backOffUntil(nowMs + context.limits().backoff().authFailureDelay().toMillis());
       fail(
           ErrorReason.UNSUPPORTED,
           brokerName() + " is too old: Whence requires Fetch v12; upgrade to Kafka 2.8 or later");
@@ -384,7 +359,7 @@ final class BrokerFetchSession {
 
   private void retryLater(long nowMs) {
     failures++;
-    notBeforeMs = nowMs + context.limits().backoff().millis(failures - 1);
+    schedule.backOffUntil(nowMs + context.limits().backoff().millis(failures - 1));
   }
 
   private void read(FetchResponse body, ClientResponse response, InFlightFetch fetch, long nowMs) {
@@ -411,7 +386,7 @@ final class BrokerFetchSession {
     if (emptyDueToQuota) {
       fetch.requestedPartitions().values().forEach(reader::throttled);
       if (fetch.handler() == session) {
-        settled.forEach(state -> reader.throttled(session.requested(state.partition())));
+        session.settled().forEach(reader::throttled);
         unsettleAll();
       }
     } else {
@@ -444,7 +419,6 @@ final class BrokerFetchSession {
       PartitionFetchState state = requested.state();
       if (session.bounds().containsKey(state.partition()) && state.canSettle(this, requested)) {
         unsettled.remove(state);
-        settled.add(state);
         session.settle(state.partition());
         reader.deliver(state, feed -> feed.settled(clock));
       }
@@ -454,20 +428,19 @@ final class BrokerFetchSession {
   private void pause(InFlightFetch fetch, long responseBytes, long sentMs, long nowMs) {
     long resumeMs = nowMs + context.limits().pauseMillis(responseBytes, partitionCount());
     if (fetch.handler() != session) {
-      pausedUntilMs = Math.min(pausedUntilMs, resumeMs);
+      schedule.onExpeditedResponse(resumeMs);
     } else {
-      pausedUntilMs = resumeMs;
-      // The interval starts with the request, so it adds nothing to a long poll that timed out.
-      idleSinceMs =
-          context.idleIntervalMs().applyAsLong(partitionCount()) > 0
-                  && context.limits().allowsIdlePause(responseBytes)
-                  && unsettled.stream().noneMatch(PartitionFetchState::hasBacklog)
-              ? OptionalLong.of(sentMs)
-              : OptionalLong.empty();
+      schedule.onRegularResponse(
+          sentMs,
+          resumeMs,
+          () ->
+              context.limits().allowsIdlePause(responseBytes)
+                  && unsettled.stream().noneMatch(PartitionFetchState::hasBacklog));
     }
     // A lookup that no expedited Fetch will serve must not wait for the idle interval.
-    if (!expediteRequested && unsettled.stream().anyMatch(PartitionFetchState::isAwaited)) {
-      idleSinceMs = OptionalLong.empty();
+    if (!schedule.isExpediteRequested()
+        && unsettled.stream().anyMatch(PartitionFetchState::isAwaited)) {
+      schedule.endIdleInterval();
     }
   }
 

@@ -25,13 +25,14 @@ import org.apache.kafka.common.requests.FetchResponse;
 /**
  * Mirrors a broker's state of one Fetch session (KIP-227), and builds the requests that change it.
  * Kafka's {@code FetchSessionHandler} needs every partition for every request, whereas settled
- * partitions stay in this session at no cost. Not thread-safe.
+ * partitions stay in this session at no cost. Only this class records which partitions are settled.
+ * Not thread-safe.
  */
 final class IncrementalFetches {
   private static final int NO_REPLICA = -1;
   private static final int MIN_BYTES = 1;
 
-  private final Map<TopicPartition, SessionEntry> settled = new HashMap<>();
+  private final Map<TopicPartition, SessionEntry> settled = new LinkedHashMap<>();
   private final Map<TopicPartition, FetchedBounds> bounds = new HashMap<>();
   private final Map<Uuid, String> topicNames = new HashMap<>();
   private Map<TopicPartition, SessionEntry> unsettled = new HashMap<>();
@@ -57,8 +58,23 @@ final class IncrementalFetches {
     settled.put(partition, Objects.requireNonNull(unsettled.remove(partition)));
   }
 
-  void unsettle(TopicPartition partition) {
-    unsettled.put(partition, Objects.requireNonNull(settled.remove(partition)));
+  /** Returns false if the partition was not settled. */
+  boolean unsettle(PartitionFetchState state) {
+    SessionEntry entry = settled.get(state.partition());
+    if (entry == null || !entry.requested.state().equals(state)) {
+      return false;
+    }
+    settled.remove(state.partition());
+    unsettled.put(state.partition(), entry);
+    return true;
+  }
+
+  int settledCount() {
+    return settled.size();
+  }
+
+  List<RequestedPartition> settled() {
+    return settled.values().stream().map(SessionEntry::requested).toList();
   }
 
   /** Builds a request after which the session holds the requested and the settled partitions. */

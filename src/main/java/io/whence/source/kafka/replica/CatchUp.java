@@ -294,8 +294,8 @@ public final class CatchUp {
           "did not reach the leader's offset "
               + end.offset()
               + " in time"
-              + (partition.isThrottled()
-                  ? ": " + FollowedPartition.THROTTLED
+              + (partition.faults().isThrottled()
+                  ? ": " + ReplicaFaults.THROTTLED
                   : "; retry, or check the fetch rate"));
     }
   }

@@ -18,11 +18,8 @@ import io.whence.model.WhenceException;
 import io.whence.source.kafka.replica.StartOffsets.StartPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -36,84 +33,46 @@ public final class FollowedPartition implements PartitionFeed {
 
   private static final long REAPPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  static final String THROTTLED = "the broker is throttling fetches; raise this client's quota";
-
   private final KafkaPartition id;
-  private final Bandwidth catchUpLimit;
-  private final boolean backlogOnly;
+  private final ReplicaOptions options;
   private final FollowedLog log;
   private final ResetOffsetLookup resetOffsetLookup;
   private final ReplicaState state;
+  private final ReplicaFaults faults;
+  private final OffsetWaiters waiters;
+  private final TruncationReporter truncations;
   private final CompactionStatus compaction;
-
-  private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
+  private final Runnable recoveryListener;
 
   /**
-   * A scheduled truncation or reset of the log. The fetcher applies it before it next reads the
-   * fetch position.
+   * A truncation or reset of the log, which any thread may schedule. The fetcher applies it before
+   * it next reads the fetch position.
    */
   private final AtomicReference<@Nullable LogChange> pendingChange = new AtomicReference<>();
 
-  /**
-   * Replaces record timestamps with event times, which are extracted from the key, value or a
-   * header. Null if the replica stores Kafka's record timestamps.
-   */
-  private volatile @Nullable EventTimeBatches eventTimeConverter;
-
-  /** The last failure to store fetched records, as opposed to a failure to fetch them. */
-  private volatile @Nullable KafkaFault writeFault;
-
-  private volatile long failingSinceNanos;
-  private volatile boolean throttled;
-
-  /** When the broker last throttled a fetch, or the replica was opened. */
-  private volatile long throttledNanos = System.nanoTime();
-
-  private volatile boolean closing;
-  private volatile long awaitedOffset = -1;
+  // Written by the thread that assigns the replica to a fetcher.
   private volatile Runnable fetcherWakeup = () -> {};
   private volatile Runnable unsettle = () -> {};
-  private final Runnable recoveryListener;
 
-  /** The first high watermark seen since startup. */
+  // Written by the fetcher's worker thread.
   private volatile long initialHighWatermark = Long.MAX_VALUE;
-
   private volatile FetchProgress fetchProgress = new FetchProgress(0, 0);
 
-  private volatile TruncationListener truncationListener = (previousEnd, newEnd) -> {};
-
-  /** The log end before a divergence or reset that has not been reported yet, or -1. */
-  private volatile long endBeforeTruncation = -1;
-
-  private volatile boolean wasReset;
-
-  /** Receives the end offsets before and after Kafka lost records that the replica had. */
-  @FunctionalInterface
-  public interface TruncationListener {
-    void truncated(long previousEnd, long newEnd);
-  }
-
-  /**
-   * Creates a replica whose fetch bandwidth is limited until it has caught up.
-   *
-   * @param backlogOnly whether records written since startup are exempt from the limit, so that the
-   *     replica can catch up even if producers write faster than the limit
-   */
   public FollowedPartition(
       String source,
       TopicId topicId,
       FollowedLog log,
       ResetOffsetLookup resetOffsetLookup,
-      Duration maxStaleness,
-      Bandwidth catchUpLimit,
-      boolean backlogOnly) {
+      ReplicaOptions options) {
     this.id = new KafkaPartition(source, topicId, log.partition());
-    this.catchUpLimit = catchUpLimit;
-    this.backlogOnly = backlogOnly;
+    this.options = options;
     this.log = log;
     this.recoveryListener = log::notifyWatchers;
     this.resetOffsetLookup = resetOffsetLookup;
-    this.state = new ReplicaState(log.snapshot(), maxStaleness);
+    this.state = new ReplicaState(log.snapshot(), options.maxStaleness());
+    this.faults = new ReplicaFaults(id, state, options);
+    this.waiters = new OffsetWaiters(state);
+    this.truncations = new TruncationReporter(options.truncationListener());
     this.compaction = new CompactionStatus(log, state);
     log.publishTo(state::publish);
   }
@@ -134,26 +93,13 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public Bandwidth bandwidth() {
-    return isCaughtUp() || (backlogOnly && endOffset() >= initialHighWatermark)
+    return isCaughtUp() || (options.backlogOnly() && endOffset() >= initialHighWatermark)
         ? Bandwidth.UNLIMITED
-        : catchUpLimit;
+        : options.catchUpLimit();
   }
 
   public FollowedLog log() {
     return log;
-  }
-
-  /** Sets the listener, which runs on the fetcher's thread. Call it before the first fetch. */
-  public void reportTruncationsTo(TruncationListener listener) {
-    truncationListener = listener;
-  }
-
-  /**
-   * Makes the replica store event times instead of record timestamps. Must be called before the
-   * first fetch.
-   */
-  public void storeEventTime(EventTimeBatches batches) {
-    eventTimeConverter = batches;
   }
 
   /**
@@ -161,7 +107,7 @@ public final class FollowedPartition implements PartitionFeed {
    * timestamps can be compared with the leader's.
    */
   public boolean hasRecordTimestamps() {
-    return eventTimeConverter == null;
+    return options.eventTimes() == null;
   }
 
   /**
@@ -169,7 +115,7 @@ public final class FollowedPartition implements PartitionFeed {
    * Otherwise returns the batches unchanged.
    */
   public ByteBuffer withStoredTimestamps(ByteBuffer batches) {
-    EventTimeBatches converter = eventTimeConverter;
+    EventTimeBatches converter = options.eventTimes();
     return converter == null ? batches : converter.convert(batches);
   }
 
@@ -188,7 +134,7 @@ public final class FollowedPartition implements PartitionFeed {
    * if there is no fault.
    */
   public long failingSinceNanos() {
-    return failingSinceNanos;
+    return faults.failingSinceNanos();
   }
 
   /**
@@ -196,18 +142,11 @@ public final class FollowedPartition implements PartitionFeed {
    * waitedMs} for it in vain. Throttling is not an outage.
    */
   public long outageMs(long waitedMs) {
-    long nowNanos = System.nanoTime();
-    long unthrottledMs =
-        throttled
-            ? 0
-            : Math.min(waitedMs, TimeUnit.NANOSECONDS.toMillis(nowNanos - throttledNanos));
-    return state.fault == null
-        ? unthrottledMs
-        : Math.max(unthrottledMs, TimeUnit.NANOSECONDS.toMillis(nowNanos - failingSinceNanos));
+    return faults.outageMs(waitedMs);
   }
 
-  boolean isThrottled() {
-    return throttled;
+  ReplicaFaults faults() {
+    return faults;
   }
 
   /**
@@ -228,7 +167,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Returns the time since the replica was last known to be in sync with the leader. */
   public long stalenessMs() {
-    return state.stalenessMs(System.nanoTime());
+    return state.stalenessMs(options.nanoTime().getAsLong());
   }
 
   ReplicaState state() {
@@ -243,7 +182,7 @@ public final class FollowedPartition implements PartitionFeed {
    *     initial catch-up is reported as {@code NOT_READY}
    */
   LogSnapshot snapshot() {
-    return snapshot(System.nanoTime());
+    return snapshot(options.nanoTime().getAsLong());
   }
 
   LogSnapshot snapshot(long nowNanos) {
@@ -252,49 +191,13 @@ public final class FollowedPartition implements PartitionFeed {
       if (usable != null) {
         return usable;
       }
-      requireUpToDate(nowNanos);
-    }
-  }
-
-  private void requireUpToDate(long nowNanos) {
-    KafkaFault currentFault = state.fault;
-    if (!state.isCaughtUp()) {
-      throw failure(
-          currentFault == null || currentFault.reason().isRetriable()
-              ? ErrorReason.NOT_READY
-              : currentFault.reason(),
-          "has not caught up with the leader since startup" + describeProgress());
-    }
-    long stalenessMs = state.stalenessMs(nowNanos);
-    if (stalenessMs > state.maxStalenessMs()) {
-      throw failure(
-          currentFault == null ? ErrorReason.LEADER_UNAVAILABLE : currentFault.reason(),
-          "was last in sync with the leader "
-              + stalenessMs
-              + " ms ago, exceeding max-staleness ("
-              + state.maxStalenessMs()
-              + " ms)"
-              + (currentFault == null ? describeProgress() : ": " + currentFault.message()));
+      faults.requireUpToDate(nowNanos);
     }
   }
 
   /** Counts the truncations and resets of the log, including one that is about to happen. */
   public int truncationCount() {
     return state.truncations();
-  }
-
-  private String describeProgress() {
-    FetchedBounds lastBounds = state.bounds();
-    KafkaFault currentFault = state.fault;
-    if (currentFault != null) {
-      return ": " + currentFault.message();
-    }
-    if (throttled) {
-      return ": " + THROTTLED;
-    }
-    return lastBounds == null
-        ? "; the leader has not responded yet"
-        : ": at offset " + log.snapshot().highWatermark() + " of " + lastBounds.highWatermark();
   }
 
   /**
@@ -304,11 +207,7 @@ public final class FollowedPartition implements PartitionFeed {
    * batch that is too large for the heap.
    */
   public boolean isUnsupported() {
-    KafkaFault currentFault = state.fault;
-    return currentFault != null
-        && currentFault.reason() == ErrorReason.UNSUPPORTED
-        && !currentFault.equals(writeFault)
-        && hasRecordTimestamps();
+    return faults.isUnsupported();
   }
 
   /**
@@ -317,11 +216,7 @@ public final class FollowedPartition implements PartitionFeed {
    * instead.
    */
   public WhenceException failure(ErrorReason reason, String problem) {
-    return id.failure(
-        reason == ErrorReason.UNSUPPORTED && isUnsupported() ? ErrorReason.NOT_FOLLOWED : reason,
-        hasRecordTimestamps() || isCaughtUp()
-            ? problem
-            : problem + "; the brokers cannot search by event time, so wait for the index to load");
+    return faults.error(reason, problem);
   }
 
   /**
@@ -338,7 +233,7 @@ public final class FollowedPartition implements PartitionFeed {
   boolean beginAt(StartPosition startPosition) {
     try {
       moveTo(startPosition);
-      state.fault = null;
+      faults.clear();
       return true;
     } catch (WhenceException e) {
       return false; // The error is already available from fault().
@@ -372,7 +267,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void fetched(ByteBuffer batches, FetchedBounds bounds) {
-    reportTruncation(bounds);
+    truncations.onPositionAccepted(endOffset(), bounds.highWatermark());
     applyChange(
         () -> {
           log.advanceLogStartOffset(Math.min(bounds.logStartOffset(), log.position().nextOffset()));
@@ -385,7 +280,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void unchanged(FetchedBounds lastBounds) {
-    reportTruncation(lastBounds);
+    truncations.onPositionAccepted(endOffset(), lastBounds.highWatermark());
     if (isRecentlyApplied(lastBounds)) {
       if (state.markCaughtUp(lastBounds.asOfNanos())) {
         log.notifyWatchers();
@@ -415,7 +310,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private boolean isInSyncWith(FetchedBounds lastBounds) {
     return state.fault == null
-        && !throttled
+        && !faults.isThrottled()
         && state.isCaughtUp()
         && state.hasReached(lastBounds.highWatermark(), lastBounds.leaderEpoch());
   }
@@ -427,7 +322,7 @@ public final class FollowedPartition implements PartitionFeed {
     return applied != null
         && isInSyncWith(applied)
         && log.snapshot().lastStableOffset() >= applied.lastStableOffset()
-        && awaitedEnds.isEmpty();
+        && waiters.isEmpty();
   }
 
   @Override
@@ -435,7 +330,7 @@ public final class FollowedPartition implements PartitionFeed {
     // The I/O thread's check may have preceded the delivery of an earlier response.
     if (canSettle()) {
       clock.addRecoveryListener(recoveryListener, state.maxStalenessMs());
-      state.settle(clock);
+      state.attachClock(clock);
     } else {
       unsettle.run();
     }
@@ -443,13 +338,13 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void unsettled(SessionClock clock) {
-    state.unsettle(clock);
+    state.detachClock(clock);
     clock.removeRecoveryListener(recoveryListener);
   }
 
   @Override
   public long awaitedOffset() {
-    return awaitedOffset;
+    return waiters.awaitedOffset();
   }
 
   @Override
@@ -463,31 +358,16 @@ public final class FollowedPartition implements PartitionFeed {
     fetcherWakeup.run();
   }
 
-  /**
-   * Returns a future that completes when the log reaches the given end offset or {@link #endWaits}
-   * is called, so the caller must check the offset again. To stop waiting, the caller completes the
-   * future itself.
-   */
+  /** See {@link OffsetWaiters#add}. */
   CompletableFuture<Void> whenReached(LeaderOffset end) {
-    CompletableFuture<Void> reached = new CompletableFuture<>();
-    awaitedEnds.put(reached, end);
-    awaitedOffset = end.offset();
+    CompletableFuture<Void> reached = waiters.add(end);
     unsettle.run();
-    var unused = reached.thenRun(() -> awaitedEnds.remove(reached));
-    completeIfReached(reached, end);
     return reached;
   }
 
   /** Completes all present and future waits, because the replica is about to stop fetching. */
   public void endWaits() {
-    closing = true;
-    awaitedEnds.forEach(this::completeIfReached);
-  }
-
-  private void completeIfReached(CompletableFuture<Void> reached, LeaderOffset end) {
-    if (closing || state.hasReached(end.offset(), end.leaderEpoch())) {
-      reached.complete(null);
-    }
+    waiters.close();
   }
 
   /** Reads the end offset from the snapshot, so it does not wait for a write in progress. */
@@ -498,13 +378,12 @@ public final class FollowedPartition implements PartitionFeed {
   private void applyBounds(FetchedBounds bounds) {
     state.setBounds(bounds);
     initialHighWatermark = Math.min(initialHighWatermark, bounds.highWatermark());
-    throttled = false;
-    state.fault = null;
+    faults.clear();
     if (endOffset() >= bounds.highWatermark() && state.markCaughtUp(bounds.asOfNanos())) {
       // The watchers' earlier lookups may have failed because the replica was stale.
       log.notifyWatchers();
     }
-    awaitedEnds.forEach(this::completeIfReached);
+    waiters.completeReached();
   }
 
   /**
@@ -525,13 +404,12 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void throttled() {
-    throttled = true;
-    throttledNanos = System.nanoTime();
+    faults.recordThrottling();
   }
 
   @Override
   public void diverged(int leaderEpoch, long endOffset) {
-    endBeforeTruncation = Math.max(endBeforeTruncation, endOffset());
+    truncations.beforeTruncation(endOffset());
     state.countTruncation();
     applyChange(() -> log.truncateTo(Math.min(endOffset, log.endOffset(leaderEpoch))));
   }
@@ -539,28 +417,9 @@ public final class FollowedPartition implements PartitionFeed {
   /** Resets the replica because its fetch offset is outside the leader's log range. */
   @Override
   public void outOfRange() {
-    endBeforeTruncation = Math.max(endBeforeTruncation, endOffset());
-    wasReset = true;
+    truncations.beforeReset(endOffset());
     state.markNotCaughtUp();
     resetOffsetLookup.lookUp(this, startPosition -> pendingChange.set(() -> moveTo(startPosition)));
-  }
-
-  /**
-   * Reports a truncation once the leader accepts the fetch position again, because finding the
-   * divergence point can take several steps. A reset after retention moves the end forwards
-   * instead.
-   */
-  private void reportTruncation(FetchedBounds leader) {
-    long previousEnd = endBeforeTruncation;
-    if (previousEnd >= 0) {
-      endBeforeTruncation = -1;
-      // A reset replica starts again far below the records that Kafka has kept.
-      long newEnd = wasReset ? leader.highWatermark() : endOffset();
-      wasReset = false;
-      if (newEnd < previousEnd) {
-        truncationListener.truncated(previousEnd, newEnd);
-      }
-    }
   }
 
   /** Schedules a truncation and refetch. Returns false if another change is pending. */
@@ -575,10 +434,7 @@ public final class FollowedPartition implements PartitionFeed {
       // The fetcher's metadata does not include this new partition yet, which is not a fault.
       return;
     }
-    if (state.fault == null) {
-      failingSinceNanos = System.nanoTime();
-    }
-    state.fault = newFault;
+    faults.recordFault(newFault);
     unsettle.run(); // The next successful Fetch must clear the fault.
   }
 
@@ -598,10 +454,10 @@ public final class FollowedPartition implements PartitionFeed {
 
   private WhenceException failed(WhenceException failure) {
     KafkaFault fault = new KafkaFault(failure.reason(), String.valueOf(failure.getMessage()));
-    writeFault = fault;
+    faults.markAsWriteFault(fault);
     failed(fault);
     // Release the callers of whenReached, because the log cannot reach their offsets now.
-    awaitedEnds.keySet().forEach(waiting -> waiting.complete(null));
+    waiters.releaseAll();
     return failure;
   }
 

@@ -72,6 +72,10 @@ final class ReplicaState {
     endOffset = newest.highWatermark();
   }
 
+  long endOffset() {
+    return endOffset;
+  }
+
   @Nullable FetchedBounds bounds() {
     return bounds;
   }
@@ -136,15 +140,15 @@ final class ReplicaState {
       return asOfNanos;
     }
     long sharedNanos = shared.asOfNanos();
-    // If the replica was unsettled meanwhile, that time may be from a response with new records.
+    // If the clock was detached meanwhile, that time may be from a response with new records.
     return clock == shared && sharedNanos - asOfNanos > 0 ? sharedNanos : asOfNanos;
   }
 
-  void settle(SessionClock shared) {
+  void attachClock(SessionClock shared) {
     clock = shared;
   }
 
-  void unsettle(SessionClock shared) {
+  void detachClock(SessionClock shared) {
     if (clock == shared) {
       var unused = confirm(shared.asOfNanos());
       clock = null;

@@ -292,9 +292,8 @@ class FollowedPartitionTest {
             partition.topicId(),
             partition.log(),
             new ResetOffsetLookup(rule, idleFetchers),
-            Duration.ofSeconds(30),
-            limit,
-            true);
+            new ReplicaOptions(
+                Duration.ofSeconds(30), limit, true, null, (from, to) -> {}, System::nanoTime));
     resumed.unchanged(new FetchedBounds(0, 4, 4, 0, System.nanoTime()));
     assertThat(resumed.bandwidth()).isSameAs(limit);
 

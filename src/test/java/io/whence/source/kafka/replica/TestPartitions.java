@@ -61,9 +61,7 @@ public final class TestPartitions {
           id(name.topic()),
           log,
           new ResetOffsetLookup(rule, fetchers),
-          Duration.ofSeconds(30),
-          Bandwidth.UNLIMITED,
-          false);
+          options(Duration.ofSeconds(30)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -93,5 +91,10 @@ public final class TestPartitions {
     } else {
       partition.unchanged(bounds);
     }
+  }
+
+  public static ReplicaOptions options(Duration maxStaleness) {
+    return new ReplicaOptions(
+        maxStaleness, Bandwidth.UNLIMITED, false, null, (from, to) -> {}, System::nanoTime);
   }
 }
