@@ -211,8 +211,8 @@ public final class PartitionReads {
           case NOT_FOLLOWED, NOT_READY -> true;
           // A replica needs the Read ACL, but ListOffsets needs only Describe.
           case NOT_AUTHORIZED -> true;
-          case STORAGE_FULL, STORAGE_ERROR -> source.cluster().isPresent();
-          default -> false;
+          case STORAGE_FULL, STORAGE_ERROR -> true;
+          default -> failure.isReplicaFailure();
         };
   }
 

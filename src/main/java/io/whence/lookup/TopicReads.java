@@ -108,14 +108,15 @@ public final class TopicReads {
   }
 
   /**
-   * If a storage error occurred because the topic was deleted during the read, returns the error
+   * If a replica or leader failed because the topic was deleted during the read, returns the error
    * for that deletion. Otherwise returns {@code readFailure}.
    */
   public RuntimeException translateFailure(RuntimeException readFailure) {
     WhenceException invalidation = logs == null ? null : logs.invalidation();
     return invalidation != null
             && readFailure instanceof WhenceException cause
-            && cause.reason() == ErrorReason.STORAGE_ERROR
+            && (cause.reason() == ErrorReason.STORAGE_ERROR
+                || cause.reason() == ErrorReason.LEADER_UNAVAILABLE)
         ? invalidation
         : readFailure;
   }

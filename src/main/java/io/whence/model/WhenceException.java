@@ -22,6 +22,9 @@ public final class WhenceException extends RuntimeException {
   /** The {@link #OUTCOME} of a change that was neither confirmed nor rejected. */
   public static final String UNKNOWN = "unknown";
 
+  private static final String REPLICA = "replica";
+  private static final String UNUSABLE = "unusable";
+
   private static final long serialVersionUID = 1L;
 
   private final ErrorReason reason;
@@ -84,6 +87,19 @@ public final class WhenceException extends RuntimeException {
   /** Returns whether the change may have been applied despite this error. */
   public boolean isOutcomeUnknown() {
     return UNKNOWN.equals(metadata.get(OUTCOME));
+  }
+
+  /**
+   * Marks this error as concerning only the local replica, so that the brokers can be used instead.
+   */
+  public WhenceException asReplicaFailure() {
+    Map<String, String> marked = new LinkedHashMap<>(metadata);
+    marked.put(REPLICA, UNUSABLE);
+    return reworded(getMessage(), marked);
+  }
+
+  public boolean isReplicaFailure() {
+    return UNUSABLE.equals(metadata.get(REPLICA));
   }
 
   /** Returns the message; never null. */

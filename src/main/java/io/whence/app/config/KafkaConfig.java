@@ -125,8 +125,8 @@ public interface KafkaConfig {
   Duration requestTimeout();
 
   /**
-   * Maximum time since a partition was last in sync with its leader; positive. After that, lookups
-   * fail with an error that states why the partition is out of sync.
+   * Maximum time since a partition was last in sync with its leader; positive. After that, the
+   * brokers serve its lookups, or the error states why the partition is out of sync.
    */
   @WithDefault("30s")
   Duration maxStaleness();

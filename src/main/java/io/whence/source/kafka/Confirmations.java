@@ -4,6 +4,7 @@ import io.smallrye.mutiny.Uni;
 import io.whence.kafka.Retries;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.protocol.logend.LogEndBatch;
+import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -30,7 +31,7 @@ final class Confirmations {
   private final KafkaTopicCache topics;
   private final Consumer<List<LogEndBatch>> logEnds;
   private final Leaders leaders;
-  private final Retries<TopicPartition> retries;
+  private final RetryPolicy policy;
 
   Confirmations(
       KafkaTopicCache topics,
@@ -40,7 +41,7 @@ final class Confirmations {
     this.topics = topics;
     this.logEnds = logEnds;
     this.leaders = leaders;
-    this.retries = new Retries<>(policy, this::isWorthWaitingFor);
+    this.policy = policy;
   }
 
   /** See {@link io.whence.source.Replication#catchUp}. */
@@ -49,7 +50,12 @@ final class Confirmations {
     AtomicReference<@Nullable CatchUp> lastAttempt = new AtomicReference<>();
     Consumer<Map<TopicPartition, WhenceException>> allowFallbacks =
         failures -> failures.replaceAll(this::allowFallbackIfReleased);
-    return retries
+    Cancellation call = wait.cancellation();
+    long halfTimeNanos = call.remainingNanos() / 2;
+    Retries.OutageTracker<TopicPartition> outages =
+        (partition, sinceMs, nowMs) ->
+            isWorthWaitingFor(partition, nowMs - sinceMs, call.remainingNanos() <= halfTimeNanos);
+    return new Retries<>(policy, outages)
         .run(
             partitions,
             wait.cancellation(),
@@ -99,12 +105,14 @@ final class Confirmations {
             catchUp.add(replicas, unreleased == null ? partitions : unreleased.build().toArray()));
   }
 
-  private boolean isWorthWaitingFor(TopicPartition partition, long waitingSinceMs, long nowMs) {
+  private boolean isWorthWaitingFor(
+      TopicPartition partition, long waitedMs, boolean isPastHalfTime) {
     FollowedTopic topic = topics.find(partition.topic()).orElse(null);
     if (topic == null || topic.invalidation() != null || !topic.hasReplica(partition.partition())) {
       return false;
     }
     FollowedPartition replica = topic.partition(partition.partition());
-    return replica.outageMs(nowMs - waitingSinceMs) < retries.policy().limit().toMillis();
+    return !replica.prefersBrokers(isPastHalfTime)
+        && replica.outageMs(waitedMs) < policy.limit().toMillis();
   }
 }

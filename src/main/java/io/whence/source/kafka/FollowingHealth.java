@@ -82,6 +82,10 @@ final class FollowingHealth {
   }
 
   private State state(ReplicaCounts counts, @Nullable String problem) {
+    if (counts.bypassed > 0 && (startupComplete || counts.catchingUp == 0)) {
+      startupComplete = true;
+      return State.STALE;
+    }
     if (counts.total > 0 && counts.failing == counts.total && counts.serving == 0) {
       return State.NOT_SERVING;
     }
@@ -114,6 +118,9 @@ final class FollowingHealth {
     private int serving;
     private int failing;
 
+    /** The number of partitions that the brokers serve instead. */
+    private int bypassed;
+
     /** The number of partitions that are still catching up and have no fault. */
     private int catchingUp;
 
@@ -135,6 +142,7 @@ final class FollowingHealth {
       boolean fresh = stalenessMs >= 0 && stalenessMs <= maxStalenessMs;
       caughtUp += stalenessMs >= 0 ? 1 : 0;
       serving += fresh ? 1 : 0;
+      bypassed += partition.isBypassed() ? 1 : 0;
       failing += fault.isPresent() ? 1 : 0;
       catchingUp += stalenessMs < 0 && fault.isEmpty() ? 1 : 0;
       if (stalenessMs < 0 && fault.filter(f -> f.reason().isRetriable()).isPresent()) {

@@ -27,6 +27,7 @@ import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.LeaderProbes;
 import io.whence.source.kafka.replica.PrefixBoundProber;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import io.whence.source.kafka.replica.ReplicaOptions;
@@ -55,6 +56,7 @@ final class KafkaComponents {
   private static final Duration START_LOOKUP_INTERVAL = Duration.ofSeconds(1);
   private static final Duration PREFIX_PROBE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration LEADER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
   final String name;
   final KafkaOptions options;
@@ -384,6 +386,8 @@ final class KafkaComponents {
     if (eventTime.isEmpty()) {
       tasks.scheduleWithFixedDelay(
           PREFIX_PROBE_INTERVAL, PREFIX_PROBE_INTERVAL, prefixProber::check);
+      LeaderProbes probes = new LeaderProbes(topics::partitions, leaders);
+      tasks.scheduleWithFixedDelay(LEADER_PROBE_INTERVAL, LEADER_PROBE_INTERVAL, probes::run);
     }
     tasks.scheduleWithFixedDelay(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
     tasks.scheduleWithFixedDelay(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);

@@ -261,12 +261,14 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   public Uni<PartitionLogs> logsForDescribe(
       String topic, List<Integer> partitions, BrokerWait wait) {
     FollowedTopic replicatedTopic = components.servedTopics.require(topic);
-    // Do not request offsets for partitions whose replica is failing. Queries of those partitions
-    // fail with the error of the replica.
+    // Unless the brokers stand in for a failing replica, its partition reports the replica's error.
     List<Integer> healthy =
         partitions.stream()
             .filter(
-                n -> !replicatedTopic.isFailing(n) || replicatedTopic.partition(n).isUnsupported())
+                n ->
+                    !replicatedTopic.isFailing(n)
+                        || replicatedTopic.partition(n).isUnsupported()
+                        || replicatedTopic.partition(n).isBypassed())
             .toList();
     return components.recordReads.bounds(replicatedTopic, healthy, wait);
   }

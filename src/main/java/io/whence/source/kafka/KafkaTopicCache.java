@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <em>follow</em> a partition means to replicate it.
  */
 final class KafkaTopicCache implements Indexer.Topics {
+  private static final Logger LOG = Logger.getLogger("io.whence.kafka");
+
   /**
    * The number of consecutive listings that must omit a topic before the topic is closed. A single
    * listing may come from a broker with stale metadata.
@@ -224,6 +227,10 @@ final class KafkaTopicCache implements Indexer.Topics {
     Map<String, WhenceException> newFailures = new TreeMap<>();
     for (FollowedTopic topic : topics.values()) {
       if (!listing.containsKey(topic.name()) && recordAbsence(topic.name())) {
+        LOG.infof(
+            "Kafka no longer lists the topic: source=%s topic=%s id=%s",
+            source, topic.name(), topic.id());
+        topic.status().invalidate(topic.topicDeletedError(), System.nanoTime());
         publish(topic.name(), null);
         runAndRecordFailure(
             newFailures, topic.name(), topic.id(), DELETE, () -> store.stopReplication(topic));
@@ -288,17 +295,40 @@ final class KafkaTopicCache implements Indexer.Topics {
     if (old != null) {
       old.status().invalidate(old.topicRecreatedError(metadata.id()), System.nanoTime());
       retire(old.id());
+      LOG.infof(
+          "the topic was recreated, or the Kafka cluster replaced: source=%s topic=%s old_id=%s new_id=%s",
+          source, name, old.id(), metadata.id());
     } else if (cached != null && cached.count() >= metadata.partitionCount()) {
       cached.status().confirm(metadata.asOfNanos());
     }
     runAndRecordFailure(
         topicFailures, name, metadata.id(), OPEN, () -> reconcile(name, metadata, isShuttingDown));
+    WhenceException failure = topicFailures.get(name);
+    if (failure != null) {
+      publishWithoutNewReplicas(name, metadata, failure);
+    }
     if (old != null) {
-      if (topicFailures.containsKey(name)) {
-        publish(name, null);
-      }
       runAndRecordFailure(topicFailures, name, old.id(), DELETE, () -> store.delete(old));
     }
+  }
+
+  /** Lets the brokers serve the partitions whose replicas could not be opened. */
+  private void publishWithoutNewReplicas(
+      String name, KafkaAdmin.Topic metadata, WhenceException failure) {
+    FollowedTopic topic =
+        find(name).filter(cached -> cached.id().equals(metadata.id())).orElse(null);
+    if (topic == null || topic.count() < metadata.partitionCount()) {
+      topic =
+          new FollowedTopic(
+              source,
+              name,
+              metadata.id(),
+              metadata.partitionCount(),
+              topic == null ? List.of() : topic.partitions(),
+              new TopicStatus(metadata.asOfNanos()));
+    }
+    topic.status().setOpenFailure(failure);
+    publish(name, topic);
   }
 
   private void runAndRecordFailure(
@@ -378,6 +408,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     publish(
         name,
         unchanged ? cached : new FollowedTopic(source, name, metadata.id(), count, hosted, status));
+    status.setOpenFailure(null);
     dropped.forEach(replica -> replica.log().notifyWatchers());
   }
 

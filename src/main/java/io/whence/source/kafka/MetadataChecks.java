@@ -396,11 +396,11 @@ final class MetadataChecks implements AutoCloseable {
    * newer change stays queued and is applied next.
    */
   private void apply(String name, Change change) {
-    RuntimeException failure;
+    RuntimeException failure = null;
     try {
       topics.update(name, change.topic(), updater::isStopped);
       onChange.run();
-      failure = topics.failures().get(name);
+
     } catch (RuntimeException e) {
       failure = e;
     }

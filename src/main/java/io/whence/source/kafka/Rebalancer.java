@@ -148,7 +148,10 @@ final class Rebalancer {
             ? health.evaluateWithBrokerFallback(refresh.isReachable(), problem, replicas)
             : health.evaluate(true, true, problem, replicas);
     SourceHealth.Partitions counts = result.partitions();
-    if (options.start().isEager() && counts.caughtUp() > 0 && counts.serving() == 0) {
+    if (options.start().isEager()
+        && counts.caughtUp() > 0
+        && counts.serving() == 0
+        && replicas.stream().noneMatch(FollowedPartition::isBypassed)) {
       return new SourceHealth(SourceHealth.State.NOT_SERVING, counts, result.reason());
     }
     if (result.isServing()) {

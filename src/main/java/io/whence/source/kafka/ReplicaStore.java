@@ -162,6 +162,7 @@ final class ReplicaStore {
   }
 
   private void stopReplication(FollowedPartition partition, LogCloser closer) throws IOException {
+    partition.endWaits();
     follower.unfollow(partition);
     closer.close(partition.log());
   }

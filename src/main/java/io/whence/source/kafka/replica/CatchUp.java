@@ -1,5 +1,6 @@
 package io.whence.source.kafka.replica;
 
+import com.google.common.collect.Comparators;
 import io.smallrye.mutiny.Uni;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFault;
@@ -265,16 +266,29 @@ public final class CatchUp {
       return Uni.createFrom().voidItem();
     }
     List<CompletableFuture<?>> fetches = new ArrayList<>();
-    targets.forEach((partition, target) -> fetches.add(partition.whenReached(target.end)));
+    targets.forEach(
+        (partition, target) -> {
+          if (!partition.prefersBrokers(false)) {
+            fetches.add(partition.whenReached(target.end));
+          }
+        });
     // Wake the fetchers only after all target offsets are registered, so that one Fetch request
     // covers all lagging partitions.
     targets.keySet().forEach(FollowedPartition::wakeFetcher);
-    return wait.await(deadline.remaining(), () -> fetches, futures -> futures)
+    return wait.await(fetchTimeout(), () -> fetches, futures -> futures)
         // If the server is too overloaded to wait, skip the wait. Only the partitions that are
         // still lagging will then fail.
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithNull()
         .eventually(() -> fetches.forEach(future -> future.complete(null)));
+  }
+
+  /** Leaves the call time to use the brokers, if they can stand in for the replicas. */
+  private Duration fetchTimeout() {
+    return targets.keySet().stream().anyMatch(FollowedPartition::hasRecordTimestamps)
+        ? Comparators.min(
+            deadline.remaining(), Duration.ofNanos(wait.cancellation().remainingNanos() / 2))
+        : deadline.remaining();
   }
 
   private void confirmOrFail(FollowedPartition partition, Target target) {
@@ -297,6 +311,11 @@ public final class CatchUp {
               + (partition.faults().isThrottled()
                   ? ": " + ReplicaFaults.THROTTLED
                   : "; retry, or check the fetch rate"));
+      if (partition.hasRecordTimestamps()) {
+        // The leader has just responded, so it can serve the lookup.
+        partition.faults().recordMissedEnd(end);
+        failures.computeIfPresent(partition.partition(), (key, error) -> error.asReplicaFailure());
+      }
     }
   }
 

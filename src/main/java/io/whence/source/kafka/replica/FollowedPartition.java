@@ -211,6 +211,25 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
+   * Returns whether the brokers serve the lookups that this replica cannot. They do if it cannot be
+   * written, or if it is failing or too stale although its leader responds.
+   */
+  public boolean isBypassed() {
+    return faults.isBypassed();
+  }
+
+  /**
+   * Returns whether a call should use the brokers rather than keep waiting for this replica. They
+   * serve less than an index, so a call waits for half of its time unless the replica is already
+   * too stale. A quota would delay the brokers' responses too.
+   */
+  public boolean prefersBrokers(boolean isPastHalfTime) {
+    return isPastHalfTime
+        ? isBypassed() || (state.fault == null && faults.isBehind())
+        : isBypassed() && faults.isTooStale() && !faults.isThrottled();
+  }
+
+  /**
    * Creates an error for this partition. If the leader does not support replication by this server,
    * {@code UNSUPPORTED} is replaced by {@code NOT_FOLLOWED}, which makes lookups query the brokers
    * instead.
@@ -435,6 +454,7 @@ public final class FollowedPartition implements PartitionFeed {
       return;
     }
     faults.recordFault(newFault);
+    waiters.releaseAll();
     unsettle.run(); // The next successful Fetch must clear the fault.
   }
 
@@ -456,8 +476,7 @@ public final class FollowedPartition implements PartitionFeed {
     KafkaFault fault = new KafkaFault(failure.reason(), String.valueOf(failure.getMessage()));
     faults.markAsWriteFault(fault);
     failed(fault);
-    // Release the callers of whenReached, because the log cannot reach their offsets now.
-    waiters.releaseAll();
+
     return failure;
   }
 

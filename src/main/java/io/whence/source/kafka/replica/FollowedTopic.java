@@ -233,15 +233,21 @@ public final class FollowedTopic implements PartitionLogs {
 
   /** Returns the error for a request that needs a partition's replica when this node has none. */
   public WhenceException notIndexedError(int partition) {
-    return partitionIdentifier(partition)
-        .failure(
-            ErrorReason.NOT_FOLLOWED,
-            isIndexed()
-                ? "is indexed by other nodes of the cluster, or is queued for indexing; check it with"
-                    + " whence describe"
-                : "is not indexed, and this request needs the index; check whence.kafka."
-                    + source
-                    + ".start, or run whence index start");
+    KafkaPartition identifier = partitionIdentifier(partition);
+    WhenceException cause = status.openFailure();
+    if (cause != null) {
+      return identifier
+          .failure(cause.reason(), "is not indexed: " + cause.getMessage())
+          .asReplicaFailure();
+    }
+    return identifier.failure(
+        ErrorReason.NOT_FOLLOWED,
+        isIndexed()
+            ? "is indexed by other nodes of the cluster, or is queued for indexing; check it with"
+                + " whence describe"
+            : "is not indexed, and this request needs the index; check whence.kafka."
+                + source
+                + ".start, or run whence index start");
   }
 
   /**

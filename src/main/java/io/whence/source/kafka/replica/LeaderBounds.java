@@ -38,7 +38,7 @@ public final class LeaderBounds implements PartitionLogs {
     this.wait = wait;
   }
 
-  /** Like {@link #query}, for those of the partitions that have no caught-up replica. */
+  /** Like {@link #query}, for those of the partitions that have no usable replica. */
   public static Uni<PartitionLogs> list(
       Leaders leaders,
       FollowedTopic topic,
@@ -47,7 +47,10 @@ public final class LeaderBounds implements PartitionLogs {
       BrokerWait wait) {
     List<Integer> remote =
         partitions.stream()
-            .filter(number -> number < topic.count() && !topic.isLocal(number))
+            .filter(
+                number ->
+                    number < topic.count()
+                        && (!topic.isLocal(number) || topic.partition(number).prefersBrokers(true)))
             .distinct()
             .toList();
     return remote.isEmpty()

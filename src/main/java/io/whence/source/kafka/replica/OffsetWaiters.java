@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class OffsetWaiters {
   private final ReplicaState state;
   private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
-  private volatile long awaitedOffset = -1;
+
   private volatile boolean closed;
 
   OffsetWaiters(ReplicaState state) {
@@ -23,7 +23,7 @@ final class OffsetWaiters {
   CompletableFuture<Void> add(LeaderOffset end) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     awaitedEnds.put(reached, end);
-    awaitedOffset = end.offset();
+
     var unused = reached.thenRun(() -> awaitedEnds.remove(reached));
     completeIfReached(reached, end);
     return reached;
@@ -33,8 +33,11 @@ final class OffsetWaiters {
     return awaitedEnds.isEmpty();
   }
 
+  /** Returns the highest offset that a lookup is waiting for, or -1. */
   long awaitedOffset() {
-    return awaitedOffset;
+    return isEmpty()
+        ? -1
+        : awaitedEnds.values().stream().mapToLong(LeaderOffset::offset).max().orElse(-1);
   }
 
   void completeReached() {

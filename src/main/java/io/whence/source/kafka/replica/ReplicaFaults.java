@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records why a replica is not in sync, and creates the errors for its lookups. The fetcher's
- * worker thread writes the fields, or before the first fetch the thread that sets the start offset.
- * Any thread may read them.
+ * worker thread writes the fields, except where noted and before the first fetch. Any thread may
+ * read them.
  */
 final class ReplicaFaults {
   static final String THROTTLED = "the broker is throttling fetches; raise this client's quota";
@@ -27,6 +27,12 @@ final class ReplicaFaults {
 
   /** When the broker last throttled a fetch, or the replica was opened. */
   private volatile long throttledNanos;
+
+  /** Written by {@link LeaderProbes}. */
+  private volatile boolean leaderResponds;
+
+  /** The end offset that a lookup last waited for in vain. Written by that lookup. */
+  private volatile @Nullable LeaderOffset missedEnd;
 
   ReplicaFaults(KafkaPartition id, ReplicaState state, ReplicaOptions options) {
     this.id = id;
@@ -62,6 +68,37 @@ final class ReplicaFaults {
 
   boolean isThrottled() {
     return throttled;
+  }
+
+  void setLeaderResponds(boolean responds) {
+    leaderResponds = responds;
+  }
+
+  void recordMissedEnd(LeaderOffset end) {
+    missedEnd = end;
+  }
+
+  /** Returns whether the replica still lacks records that a lookup has given up waiting for. */
+  boolean isBehind() {
+    LeaderOffset end = missedEnd;
+    FetchedBounds bounds = state.bounds();
+    return end != null
+        && bounds != null
+        && bounds.leaderEpoch() <= end.leaderEpoch()
+        && state.endOffset() < end.offset();
+  }
+
+  boolean isTooStale() {
+    return state.isCaughtUp() && state.stalenessMs(nowNanos()) > state.maxStalenessMs();
+  }
+
+  /** See {@link FollowedPartition#isBypassed}. */
+  boolean isBypassed() {
+    KafkaFault fault = state.fault;
+    return options.eventTimes() == null
+        && (fault == null
+            ? leaderResponds && isTooStale()
+            : leaderResponds || fault.equals(writeFault));
   }
 
   /** See {@link FollowedPartition#outageMs}. */
@@ -113,11 +150,16 @@ final class ReplicaFaults {
 
   /** See {@link FollowedPartition#failure}. */
   WhenceException error(ErrorReason reason, String problem) {
-    return id.failure(
-        reason == ErrorReason.UNSUPPORTED && isUnsupported() ? ErrorReason.NOT_FOLLOWED : reason,
-        options.eventTimes() == null || state.isCaughtUp()
-            ? problem
-            : problem + "; the brokers cannot search by event time, so wait for the index to load");
+    WhenceException error =
+        id.failure(
+            reason == ErrorReason.UNSUPPORTED && isUnsupported()
+                ? ErrorReason.NOT_FOLLOWED
+                : reason,
+            options.eventTimes() == null || state.isCaughtUp()
+                ? problem
+                : problem
+                    + "; the brokers cannot search by event time, so wait for the index to load");
+    return isBypassed() ? error.asReplicaFailure() : error;
   }
 
   private long millisSince(long nanos) {

@@ -21,6 +21,7 @@ public final class TopicStatus {
   private final long discoveredNanos;
   private volatile long reportedNanos;
   private volatile @Nullable WhenceException invalidation;
+  private volatile @Nullable WhenceException openFailure;
 
   @GuardedBy("this")
   private long invalidatedNanos;
@@ -63,5 +64,14 @@ public final class TopicStatus {
   public synchronized void invalidate(WhenceException error, long nowNanos) {
     invalidatedNanos = nowNanos;
     invalidation = error;
+  }
+
+  /** Returns why the last attempt to open the topic's replicas failed, or null if it succeeded. */
+  public @Nullable WhenceException openFailure() {
+    return openFailure;
+  }
+
+  public void setOpenFailure(@Nullable WhenceException failure) {
+    openFailure = failure;
   }
 }

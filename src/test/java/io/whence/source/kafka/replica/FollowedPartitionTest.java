@@ -12,6 +12,7 @@ import io.whence.log.file.LogEvents;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.FakeBrokers;
 import io.whence.source.kafka.KafkaSourceRig;
 import io.whence.testkit.BatchBuilder;
 import java.io.IOException;
@@ -302,5 +303,35 @@ class FollowedPartitionTest {
         new FetchedBounds(0, 9, 9, 0, System.nanoTime()));
     assertThat(resumed.isCaughtUp()).isFalse();
     assertThat(resumed.bandwidth()).isSameAs(Bandwidth.UNLIMITED);
+  }
+
+  @Test
+  void waiterForALowerOffset_doesNotHideAHigherOne() {
+    CompletableFuture<Void> higher = partition.whenReached(new LeaderOffset(9, -1, 0));
+    CompletableFuture<Void> lower = partition.whenReached(new LeaderOffset(5, -1, 0));
+    assertThat(partition.awaitedOffset()).isEqualTo(9);
+    higher.complete(null);
+    assertThat(partition.awaitedOffset()).isEqualTo(5);
+
+    partition.failed(KafkaFault.unavailable("the topic is unknown"));
+
+    assertThat(lower).isDone();
+    assertThat(partition.awaitedOffset()).isEqualTo(-1);
+  }
+
+  @Test
+  void failingFetches_bypassTheReplicaOnlyWhileItsLeaderResponds() {
+    FakeBrokers brokers = FakeBrokers.ordered(0, 1);
+    LeaderProbes probes = new LeaderProbes(() -> List.of(partition), brokers);
+    probes.run();
+    assertThat(partition.isBypassed()).isFalse();
+
+    partition.failed(KafkaFault.unavailable("the fetch timed out"));
+    probes.run();
+    assertThat(partition.failure(ErrorReason.LEADER_UNAVAILABLE, "").isReplicaFailure()).isTrue();
+
+    brokers.failing.put(0, ErrorReason.LEADER_UNAVAILABLE);
+    probes.run();
+    assertThat(partition.failure(ErrorReason.LEADER_UNAVAILABLE, "").isReplicaFailure()).isFalse();
   }
 }
