@@ -105,8 +105,8 @@ final class EmbeddedLifecycle implements SourceLifecycle {
         clock,
         settings.retention(),
         settings.history(),
-        settings.requestWindow(),
-        settings.maxRequests(),
+        RequestIdSettings.window(settings),
+        RequestIdSettings.maxRequests(settings),
         settings.metadataMaxChars(),
         (int) settings.segmentBytes().asLongValue());
   }

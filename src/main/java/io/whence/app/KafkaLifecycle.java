@@ -67,6 +67,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private String transactionalIdSourceName;
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
+  private Runnable removeCommitGauge = () -> {};
   private @Nullable LagPoller lagPoller;
   private Runnable removeSourceGauges = () -> {};
   private Runnable removeDownloadGauges = () -> {};
@@ -164,6 +165,7 @@ final class KafkaLifecycle implements SourceLifecycle {
             resources.threads(),
             sharingOptions(openedSource));
     groups = offsets;
+    removeCommitGauge = metrics.registerRequestWindowGauge(name, offsets::requestWindow);
     lagPoller = config.lagInterval().isZero() ? null : lagPoller(openedSource, offsets);
     return openedSource;
   }
@@ -248,8 +250,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         config.transactions()
             ? KafkaGroupOptions.defaultTransactionPrefix(transactionalIdSourceName)
             : "",
-        new KafkaGroupOptions.RequestCacheLimits(
-            groupsConfig.requestWindow(), groupsConfig.maxRequests()));
+        RequestIdSettings.ofKafkaSource(groupsConfig));
   }
 
   @Override
@@ -307,6 +308,7 @@ final class KafkaLifecycle implements SourceLifecycle {
       if (poller != null) {
         poller.stop();
       }
+      removeCommitGauge.run();
       KafkaGroupOffsets offsets = groups;
       if (offsets != null) {
         offsets.close(); // Also unblocks a lag poll that is waiting for a broker.

@@ -20,6 +20,7 @@ import io.whence.log.index.BlockIndexCache;
 import io.whence.log.index.LogMemory;
 import io.whence.log.preload.Preload;
 import io.whence.log.preload.PreloadOptions;
+import io.whence.model.HeapShare;
 import io.whence.ops.CallMetrics;
 import io.whence.ops.KafkaMetrics;
 import io.whence.ops.PreloadMetrics;
@@ -53,16 +54,17 @@ import java.util.concurrent.TimeUnit;
  * Quarkus.
  */
 class Wiring {
-  /**
-   * The maximum number of stored offset reset plans. Each partition in a plan uses less than 1 KiB.
-   */
+  /** The maximum number of stored offset reset plans. */
   private static final int MAX_PLANS = 1_000;
 
-  private static final int PRELOAD_HEAP_DIVISOR = 4;
-  private static final int SUMMARY_HEAP_DIVISOR = 12;
-  private static final int CACHE_HEAP_DIVISOR = 16;
+  private static final long MAX_PLANNED_PARTITIONS =
+      HeapShare.PLANS.capacity(PlanLimits.PARTITION_BYTES, 100_000);
 
-  private static final long MAX_PLANNED_PARTITIONS = 100_000;
+  private static final int WATCHED_PARTITION_BYTES = 1 << 10;
+
+  /** Watches can last for minutes, so they get only half of the calls' share. */
+  private static final int DEFAULT_WATCHED_PARTITIONS =
+      HeapShare.CALLS.capacity(2 * WATCHED_PARTITION_BYTES, 100_000);
 
   @Produces
   @Singleton
@@ -83,16 +85,13 @@ class Wiring {
   Preload preload(CheckedConfig config, PreloadMetrics metrics) {
     PreloadConfig settings = config.values().preload();
     long memoryBytes =
-        settings
-            .memory()
-            .map(MemorySize::asLongValue)
-            .orElse(Runtime.getRuntime().maxMemory() / PRELOAD_HEAP_DIVISOR);
+        settings.memory().map(MemorySize::asLongValue).orElse(HeapShare.TIME_INDEXES.bytes());
     PreloadOptions options =
         new PreloadOptions(
             memoryBytes,
             settings.mode(),
             settings.recent().toMillis(),
-            Runtime.getRuntime().maxMemory() / SUMMARY_HEAP_DIVISOR);
+            HeapShare.SEGMENT_SUMMARIES.bytes());
     // The thread ends when idle. A shutdown's interrupt would close the file that it is writing.
     Executor sealer =
         new ThreadPoolExecutor(
@@ -108,9 +107,7 @@ class Wiring {
   @Produces
   @Singleton
   LogMemory memory(CheckedConfig config, Preload preload) {
-    long defaultBytes =
-        Math.min(
-            LogMemory.DEFAULT_CACHE_BYTES, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR);
+    long defaultBytes = Math.min(LogMemory.DEFAULT_CACHE_BYTES, HeapShare.BLOCK_INDEXES.bytes());
     long cacheBytes =
         config.values().indexCache().memory().map(MemorySize::asLongValue).orElse(defaultBytes);
     return new LogMemory(new BlockIndexCache(cacheBytes), preload);
@@ -120,6 +117,9 @@ class Wiring {
   @Singleton
   CallLimits limits(CheckedConfig config) {
     LimitsConfig limits = config.values().limits();
+    long extraPartitions =
+        Math.max(0, limits.watchedPartitions().orElse(0) - DEFAULT_WATCHED_PARTITIONS);
+    long defaultBytes = HeapShare.CALLS.bytes() + extraPartitions * WATCHED_PARTITION_BYTES;
     return new CallLimits(
         limits.partitionsPerCall(),
         limits.offsetsPerCall(),
@@ -127,7 +127,8 @@ class Wiring {
         limits.callsInFlight(),
         limits.callsInFlightPerConnection(),
         limits.defaultDeadline(),
-        (int) config.values().grpc().maxInboundMessageSize().asLongValue());
+        (int) config.values().grpc().maxInboundMessageSize().asLongValue(),
+        limits.callMemory().map(MemorySize::asLongValue).orElse(defaultBytes));
   }
 
   @Produces
@@ -145,7 +146,10 @@ class Wiring {
   @Singleton
   LagMonitors lagMonitors(CheckedConfig config, InstantSource clock) {
     return new LagMonitors(
-        clock, Maps.transformValues(config.values().kafka(), AllowedDelaySetting::of));
+        clock,
+        Maps.transformValues(config.values().kafka(), AllowedDelaySetting::of),
+        Maps.filterValues(config.values().kafka(), kafka -> !kafka.lagInterval().isZero())
+            ::containsKey);
   }
 
   @Produces
@@ -186,6 +190,7 @@ class Wiring {
       CallMetrics metrics,
       Dispatcher dispatcher) {
     workers.registerGauges(metrics, dispatcher::callsInFlight);
+    metrics.registerMemoryGauge(dispatcher::memoryBytes);
   }
 
   @Produces
@@ -236,7 +241,9 @@ class Wiring {
             resolver,
             clock,
             new WatchLimits(
-                settings.watches(), settings.watchedPartitions(), settings.watchStall()));
+                settings.watches(),
+                settings.watchedPartitions().orElse(DEFAULT_WATCHED_PARTITIONS),
+                settings.watchStall()));
     metrics.registerWatchGauges(watches::watchCount, watches::partitionCount);
     return watches;
   }

@@ -1,9 +1,9 @@
 package io.whence.auth;
 
 import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,6 @@ final class IssuerKeys {
   private static final long MIN_INTERVAL_MS = 2_000;
 
   private static final int TIMEOUT_MS = 3_000;
-  private static final int MAX_CACHED_TOKENS = 10_000;
 
   /**
    * The result of one key download. {@code verified} caches the principals of the tokens that were
@@ -133,7 +132,9 @@ final class IssuerKeys {
       Cache<HashCode, Principal> verified =
           previous != null && previous.json().equals(json)
               ? previous.verified()
-              : CacheBuilder.newBuilder().maximumSize(MAX_CACHED_TOKENS).build();
+              : HeapShare.PRINCIPALS
+                  .<HashCode, Principal>cache(2, (token, principal) -> principal.heapBytes())
+                  .build();
       KeySet keys =
           new KeySet(json, new JsonWebKeySet(json).getJsonWebKeys(), clock.millis(), verified);
       cached = keys;

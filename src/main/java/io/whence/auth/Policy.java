@@ -3,6 +3,7 @@ package io.whence.auth;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
+import io.whence.model.HeapShare;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,9 @@ public final class Policy {
   private final List<RateLimitRule> rateLimitRules;
   private final List<String> warnings;
   private final Cache<Principal, Entitlements> entitlementsByPrincipal =
-      CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
+      HeapShare.PRINCIPALS
+          .<Principal, Entitlements>cache(2, (principal, rights) -> principal.heapBytes())
+          .build();
 
   /**
    * Rate limiters are keyed by principal name, so that renewing a token does not reset its limit.

@@ -26,4 +26,12 @@ public record Principal(String name, List<String> aliases, long expiresAtMs, Str
   boolean matches(NamePatterns patterns) {
     return patterns.matches(name) || aliases.stream().anyMatch(patterns::matches);
   }
+
+  /** Estimates the heap of a cache entry for this principal. */
+  int heapBytes() {
+    return 300
+        + name.length()
+        + denialHint.length()
+        + aliases.stream().mapToInt(alias -> 48 + alias.length()).sum();
+  }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.google.gson.JsonParser;
+import io.whence.model.HeapShare;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,7 +17,7 @@ import java.util.BitSet;
 final class DocumentWriter extends JsonGeneratorDelegate {
   static final int MAX_DEPTH = 100;
   private static final long MAX_JSON_BYTES =
-      Math.max(1 << 20, Math.min(16 << 20, Runtime.getRuntime().maxMemory() >> 5));
+      Math.max(1 << 20, Math.min(16 << 20, HeapShare.RECORD.bytes()));
   private static final JsonFactory JSON_FACTORY =
       JsonFactory.builder()
           .streamWriteConstraints(

@@ -9,6 +9,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import io.whence.model.HeapShare;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -29,8 +30,7 @@ final class ProtobufReader implements PayloadReader {
   /** A parsed message can need this many times the payload's size on the heap. */
   private static final int EXPANSION = 75;
 
-  private static final long MAX_PAYLOAD_BYTES =
-      Math.max(1 << 20, Runtime.getRuntime().maxMemory() >> 8);
+  private static final long MAX_PAYLOAD_BYTES = Math.max(1 << 20, HeapShare.RECORD.bytes() / 8);
 
   private final ProtobufFiles files;
   private final long maxPayloadBytes;

@@ -1,9 +1,9 @@
 package io.whence.decode;
 
 import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.gson.JsonObject;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,13 +21,9 @@ final class RegistryBackoff implements Function<String, Optional<JsonObject>> {
   /** The pause after a failure, as a multiple of the failed request's duration. */
   private static final int PAUSE_FACTOR = 4;
 
-  private static final int MAX_CACHED_CHARS = 8 << 20;
-
   private final Cache<String, JsonObject> lastResponses =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(MAX_CACHED_CHARS)
-          .<String, JsonObject>weigher((path, response) -> response.toString().length())
+      HeapShare.SCHEMAS
+          .<String, JsonObject>cache(1, (path, response) -> 2 * response.toString().length())
           .build();
 
   private final Function<String, Optional<JsonObject>> registry;

@@ -6,6 +6,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.whence.model.HeapShare;
 import io.whence.model.KafkaWait;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,7 +34,10 @@ final class SchemaCache {
    * A fixed weight added to each entry's text length, so that the cache holds at most 2,048
    * schemas.
    */
-  private static final int ENTRY_WEIGHT = 4 << 10;
+  // Estimates of a parsed schema's heap.
+  private static final int ENTRY_BYTES = 2 << 10;
+
+  private static final int BYTES_PER_CHAR = 4;
 
   private final Function<String, Optional<JsonObject>> registry;
   private final Cache<String, JsonObject> systemInfo =
@@ -43,10 +47,8 @@ final class SchemaCache {
    * Entries expire because a registry that was rebuilt can assign an existing ID to another schema.
    */
   private final Cache<Key, Entry> schemas =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(SchemaLoader.MAX_CHARS)
-          .<Key, Entry>weigher((key, entry) -> entry.weight())
+      HeapShare.SCHEMAS
+          .<Key, Entry>cache(1, (key, entry) -> entry.weight())
           .expireAfterWrite(Duration.ofMinutes(10))
           .build();
 
@@ -166,7 +168,7 @@ final class SchemaCache {
     try {
       SchemaLoader.Loaded loaded = new SchemaLoader(registry, false).load(key.id(), key.subject());
       known.put(key, true);
-      return new Entry(loaded.reader(), ENTRY_WEIGHT + loaded.chars());
+      return new Entry(loaded.reader(), ENTRY_BYTES + BYTES_PER_CHAR * loaded.chars());
     } catch (IOException e) {
       if (e instanceof SchemaLoader.UnknownIdException) {
         unknownIds

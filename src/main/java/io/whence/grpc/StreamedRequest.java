@@ -39,6 +39,7 @@ final class StreamedRequest {
     if (reservedBytes == 0 && !ticket.isRejected()) {
       long bytes = RequestBytes.of(message.getRequest());
       memoryQuota.tryReserve(bytes).ifPresentOrElse(ticket::reject, () -> reservedBytes = bytes);
+      ticket.reserveMemory(reservedBytes);
     }
     if (ticket.isRejected()) {
       message = StreamResolveTimestampRequest.newBuilder().setTag(message.getTag()).build();
@@ -50,6 +51,7 @@ final class StreamedRequest {
    */
   Uni<EncodedMessage> run(RequestContext context) {
     if (reservedBytes > 0) {
+      ticket.releaseMemory(reservedBytes);
       memoryQuota.release(reservedBytes);
     }
     return ticket.run(message, context).onFailure().recoverWithItem(this::errorResponse);

@@ -5,6 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.Overload;
@@ -17,11 +18,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * buffered bodies, and the time to receive a body. Thread-safe.
  */
 final class RequestBodies {
-  /**
-   * All buffered bodies together may use 1/32 of the heap. The share is small because a parsed
-   * request is several times larger than its body.
-   */
-  private static final int HEAP_DIVISOR = 32;
 
   private final AtomicLong totalBytes = new AtomicLong();
   private final long maxBytes;
@@ -30,7 +26,7 @@ final class RequestBodies {
 
   RequestBodies(long maxBytes, Duration timeout) {
     this.maxBytes = maxBytes;
-    this.maxTotalBytes = Math.max(maxBytes, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    this.maxTotalBytes = Math.max(maxBytes, HeapShare.HTTP_BODIES.bytes());
     this.timeout = timeout;
   }
 

@@ -1,6 +1,6 @@
 package io.whence.kafka;
 
-import com.google.common.cache.CacheBuilder;
+import io.whence.model.HeapShare;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -17,12 +17,13 @@ public final class Outages<K> implements Retries.OutageTracker<K> {
   /** Every call may retry this long, because its first error can be due to outdated metadata. */
   private static final long MIN_RETRY_MS = 250;
 
-  private static final int MAX_KEYS = 100_000;
-
   private final long limitMs;
   private final long requestTimeoutMs;
   private final Map<K, Outage> outages =
-      CacheBuilder.newBuilder().maximumSize(MAX_KEYS).<K, Outage>build().asMap();
+      HeapShare.TOPIC_METADATA
+          .cache(1, (key, outage) -> 120 + (key instanceof String name ? name.length() : 0))
+          .<K, Outage>build()
+          .asMap();
 
   private record Outage(long startMs, long lastFailureMs) {}
 

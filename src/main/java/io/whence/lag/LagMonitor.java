@@ -3,6 +3,7 @@ package io.whence.lag;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.lookup.LookupOptions;
+import io.whence.model.HeapShare;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.remote.UnreadCache;
@@ -20,27 +21,43 @@ import java.util.Optional;
  * callers cannot affect an alert. The state is limited to a fraction of the heap. Thread-safe.
  */
 public final class LagMonitor {
-  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-  private static final int MAX_PARTITIONS = capacity(HEAP_BYTES / 6, LagForecaster.PARTITION_BYTES);
+  private static final int MAX_PARTITIONS =
+      capacity(HeapShare.LAG_SAMPLES.bytes(), LagForecaster.PARTITION_BYTES);
+
+  /**
+   * The calls' samples use half of their share, and the caches of a source without polls the rest.
+   */
+  private static final int MAX_CALLED_PARTITIONS =
+      capacity(HeapShare.LAG_CALLS.bytes() / 2, LagForecaster.PARTITION_BYTES);
 
   private final InstantSource clock;
   private final AllowedDelays delays;
-  private final UnreadCache cache =
-      new UnreadCache(
-          capacity(HEAP_BYTES / 8, UnreadCache.ENTRY_BYTES), Math.min(32 << 20, HEAP_BYTES / 16));
+  private final UnreadCache cache;
   private final RetentionCache polledRetention = new RetentionCache();
   private final RetentionCache calledRetention = new RetentionCache();
   private final SegmentAges segmentAges = new SegmentAges();
-  private final AbortedTails abortedTails = new AbortedTails(MAX_PARTITIONS);
-  private final LagHistory history =
-      new LagHistory(capacity(HEAP_BYTES / 16, LagHistory.SERIES_BYTES));
+  private final AbortedTails abortedTails;
+  private final LagHistory history;
   private volatile LagForecaster polls = new LagForecaster(MAX_PARTITIONS);
-  private volatile LagForecaster calls = new LagForecaster(MAX_PARTITIONS);
+  private volatile LagForecaster calls = new LagForecaster(MAX_CALLED_PARTITIONS);
   private long lastMs;
 
   public LagMonitor(InstantSource clock, AllowedDelays delays) {
+    this(clock, delays, true);
+  }
+
+  LagMonitor(InstantSource clock, AllowedDelays delays, boolean isPolled) {
     this.clock = clock;
     this.delays = delays;
+    long unpolledBytes = HeapShare.LAG_CALLS.bytes() / 4;
+    long timestampBytes = isPolled ? HeapShare.LAG_TIMESTAMPS.bytes() : unpolledBytes;
+    long historyBytes = isPolled ? HeapShare.LAG_HISTORY.bytes() : unpolledBytes;
+    cache =
+        new UnreadCache(
+            capacity(timestampBytes / 3 * 2, UnreadCache.ENTRY_BYTES),
+            Math.min(32 << 20, timestampBytes / 3));
+    history = new LagHistory(capacity(historyBytes, LagHistory.SERIES_BYTES));
+    abortedTails = new AbortedTails(isPolled ? MAX_PARTITIONS : MAX_CALLED_PARTITIONS);
   }
 
   private static int capacity(long bytes, int entryBytes) {
@@ -52,7 +69,7 @@ public final class LagMonitor {
     long nowMs = clock.millis();
     if (lastMs - nowMs > PartitionProgress.MIN_STALL_MS) {
       polls = new LagForecaster(MAX_PARTITIONS);
-      calls = new LagForecaster(MAX_PARTITIONS);
+      calls = new LagForecaster(MAX_CALLED_PARTITIONS);
     }
     lastMs = nowMs;
     return nowMs;

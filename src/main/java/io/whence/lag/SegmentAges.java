@@ -1,9 +1,9 @@
 package io.whence.lag;
 
 import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.math.LongMath;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.RecordStamp;
 import io.whence.model.WhenceException;
 import io.whence.remote.RemoteSearch;
@@ -18,13 +18,12 @@ import io.whence.resolve.LogView;
  * successor counts too. Brokers do not report segment boundaries. Thread-safe.
  */
 final class SegmentAges {
-  private static final int CAPACITY = 10_000;
 
   private record Key(String topic, long committed, RecordStamp record, boolean expired) {}
 
   /** Keeps stopped groups from costing a fetch in every poll. */
   private final Cache<Key, Long> newestNeighborMs =
-      CacheBuilder.newBuilder().maximumSize(CAPACITY).build();
+      HeapShare.ESTIMATES.cache(4, (key, timeMs) -> 150).build();
 
   /**
    * Another Whence node serves only one round of searches, so the neighbors must be requested

@@ -1,6 +1,7 @@
 package io.whence.log;
 
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.RecordStamp;
 import io.whence.model.WhenceException;
 import io.whence.record.SourceRecord;
@@ -18,8 +19,7 @@ public record StoredRecord(
    * The maximum size of a record that can be read. A few concurrent reads of larger records could
    * exhaust the heap.
    */
-  public static final long MAX_SIZE_BYTES =
-      Math.max(1 << 20, Runtime.getRuntime().maxMemory() / 32);
+  public static final long MAX_SIZE_BYTES = Math.max(1 << 20, HeapShare.RECORD.bytes());
 
   /** The approximate heap for the objects of one record or header, including its protobuf form. */
   private static final int OBJECT_BYTES = 128;

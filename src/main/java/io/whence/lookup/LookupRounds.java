@@ -52,7 +52,7 @@ final class LookupRounds {
 
   RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
     if (reads == null) {
-      reads = new RemoteReads(limits, brokers.limits(), wait.cancellation());
+      reads = new RemoteReads(limits, brokers.limits(), wait.cancellation(), wait.memory());
     }
     return reads.open(brokers, target, bounds);
   }
@@ -74,19 +74,20 @@ final class LookupRounds {
             () ->
                 peers
                     .exchange(wait)
-                    .orElseGet(this::exchangeWithBrokers)
-                    .replaceWith(batch::resume))
+                    .map(responses -> responses.replaceWith(batch::resume))
+                    .orElseGet(() -> exchangeWithBrokers(batch)))
         .until(done -> done)
         .collect()
         .last()
         .replaceWith(results);
   }
 
-  private Uni<Void> exchangeWithBrokers() {
+  /** Holds the fetch memory until the lookups have read the responses. */
+  private Uni<Boolean> exchangeWithBrokers(Batch<?, ?> batch) {
     RemoteReads remote = Objects.requireNonNull(reads, "no remote log was opened");
     Round round = remote.nextRound().orElse(null);
     if (round == null) {
-      return wait.pause(BACKOFF);
+      return wait.pause(BACKOFF).replaceWith(batch::resume);
     }
     // A round waits out an election while it holds a permit.
     Duration timeout =
@@ -96,8 +97,8 @@ final class LookupRounds {
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(WhenceException.class::cast)
         .invoke(round::complete)
-        .eventually(() -> remote.release(round))
-        .replaceWithVoid();
+        .replaceWith(batch::resume)
+        .eventually(() -> remote.release(round));
   }
 
   private final class Batch<K, T> {

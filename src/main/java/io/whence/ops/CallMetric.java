@@ -11,6 +11,10 @@ enum CallMetric implements Metric {
           + " the client saw. `rpc` is `other` for health, reflection, peer and unknown methods.",
       "rpc",
       "status"),
+  MEMORY(
+      "whence.call.memory.bytes",
+      Kind.GAUGE,
+      "Estimated heap that the calls in progress hold, limited by `whence.limits.call-memory`."),
   ANSWERS(
       "whence.answers",
       Kind.COUNTER,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /** Records the metrics of RPCs, which docs/metrics.md lists. Thread-safe. */
 @Singleton
@@ -177,6 +178,10 @@ public class CallMetrics implements CallListener {
 
   public void registerStreamGauge(IntSupplier streams) {
     CallMetric.STREAMS.gauge(registry, streams::getAsInt);
+  }
+
+  public void registerMemoryGauge(LongSupplier bytes) {
+    CallMetric.MEMORY.gauge(registry, bytes::getAsLong);
   }
 
   public void registerWatchGauges(IntSupplier watches, IntSupplier partitions) {

@@ -16,6 +16,11 @@ enum KafkaMetric implements Metric {
       Kind.GAUGE,
       "1 once the cluster's topics have been listed, even if replicas are not open yet; otherwise 0.",
       "source"),
+  REQUEST_WINDOW(
+      "whence.kafka.request.window.seconds",
+      Kind.GAUGE,
+      "How far back retried commits are recognized by their request ID. It falls below `whence.groups.request-window` when memory is short.",
+      "source"),
   TOPICS("whence.kafka.topics", Kind.GAUGE, "Topics served, indexed or not.", "source"),
   PARTITIONS("whence.kafka.partitions", Kind.GAUGE, "Followed partitions.", "source"),
   CAUGHT_UP_PARTITIONS(

@@ -9,6 +9,7 @@ import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.kafka.KafkaEvents;
 import jakarta.inject.Singleton;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -89,6 +90,13 @@ public class KafkaMetrics {
               purpose.name().toLowerCase(Locale.ROOT)));
     }
     return () -> gauges.forEach(registry::remove);
+  }
+
+  /** Registers the gauge, and returns a task that removes it. */
+  public Runnable registerRequestWindowGauge(String source, Supplier<Duration> window) {
+    Meter gauge =
+        KafkaMetric.REQUEST_WINDOW.gauge(registry, () -> window.get().toSeconds(), source);
+    return () -> registry.remove(gauge);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.whence.record;
 
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,7 @@ final class Decompressor {
    * The array is limited to the heap size divided by this value. This leaves space for both the old
    * and the new array while the array is being resized.
    */
-  private static final int HEAP_DIVISOR = 8;
+  private static final long HEAP_DIVISOR = (1L << 30) / HeapShare.BATCH.bytes(1L << 30);
 
   private final int maxBytes;
   private final int heapBytes;
@@ -40,7 +41,7 @@ final class Decompressor {
    * heap.
    */
   Decompressor(int maxBytes) {
-    this(maxBytes, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, LargeBatches.SHARED);
+    this(maxBytes, HeapShare.BATCH.bytes(), LargeBatches.SHARED);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.whence.record;
 
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class LargeBatches {
   /** Shared by the whole process. Every worker may hold a batch of the threshold's size. */
   static final LargeBatches SHARED =
-      new LargeBatches((int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64));
+      new LargeBatches((int) Math.min(16 << 20, HeapShare.BATCH.bytes() / 8));
 
   private final int thresholdBytes;
   private final Semaphore permit = new Semaphore(1, true);

@@ -1,12 +1,12 @@
 package io.whence.remote;
 
+import io.whence.model.ByteBudget;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 
 /**
  * Non-blocking reads from partition leaders. Futures fail with a {@link WhenceException};
@@ -70,7 +70,7 @@ public interface Brokers {
    *
    * @param maxWait the longest that a request can take, including retries and throttling
    * @param scanBytes the default number of bytes that one request may fetch for scans
-   * @param memory limits the fetch bytes in flight across all requests, with one permit per byte
+   * @param memory limits the Fetch responses that all requests await or hold
    */
-  record Limits(Duration requestTimeout, Duration maxWait, long scanBytes, Semaphore memory) {}
+  record Limits(Duration requestTimeout, Duration maxWait, long scanBytes, ByteBudget memory) {}
 }

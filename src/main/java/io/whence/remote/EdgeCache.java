@@ -1,7 +1,7 @@
 package io.whence.remote;
 
 import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import io.whence.model.HeapShare;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import java.time.Duration;
@@ -13,14 +13,12 @@ import org.jspecify.annotations.Nullable;
  * both are part of the key. Thread-safe.
  */
 public final class EdgeCache {
-  /** About 15 MB, or ten estimates of the largest size. */
-  private static final int MAX_ENTRIES = 100_000;
 
   /** Limits the life of a wrong entry on brokers that report no topic ID or leader epoch. */
   private static final Duration MAX_AGE = Duration.ofHours(1);
 
   private final Cache<Key, Brokers.ListedOffset> entries =
-      CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).expireAfterWrite(MAX_AGE).build();
+      HeapShare.ESTIMATES.cache(2, (edge, record) -> 150).expireAfterWrite(MAX_AGE).build();
 
   record Key(TopicPartition partition, TopicId topicId, int leaderEpoch, long timeMs) {}
 

@@ -37,6 +37,9 @@ public final class RemoteLog {
   /** The additional timestamps whose offsets only prioritize scans. */
   private static final int MAX_HINTS = 32;
 
+  /** The heap of a pending ListOffsets entry. The log's own reservation covers two. */
+  private static final int LIST_OFFSET_BYTES = 400;
+
   /**
    * The maximum number of probes per partition. A probe is a small fetch that locates one record.
    */
@@ -80,8 +83,8 @@ public final class RemoteLog {
   private @Nullable WhenceException readDeniedError;
 
   /**
-   * The most recently fetched batches. They are kept until the next round, because a lookup often
-   * continues where its last scan ended.
+   * The most recently fetched batches. They are kept until their round is released, because a
+   * lookup often continues where its last scan ended.
    */
   private @Nullable Chunk chunk;
 
@@ -114,6 +117,11 @@ public final class RemoteLog {
     return request.limits();
   }
 
+  /** See {@link RemoteReads#timedOutUnderLoad}. */
+  boolean timedOutUnderLoad() {
+    return request.timedOutUnderLoad();
+  }
+
   /** Returns the offset range that this request may read from the leader. */
   LogBounds bounds() {
     if (bounds == null) {
@@ -133,7 +141,12 @@ public final class RemoteLog {
             >= MAX_TIMESTAMPS + hintTimestamps.size()) {
       throw limitExceeded(MAX_TIMESTAMPS + " ListOffsets requests");
     }
-    pendingTimestamps.add(timestampMs);
+    if (!pendingTimestamps.contains(timestampMs)) {
+      if (pendingTimestamps.size() > 1) {
+        request.memory().reserve(LIST_OFFSET_BYTES);
+      }
+      pendingTimestamps.add(timestampMs);
+    }
     throw pendingOrFailure(() -> listedOffsets.containsKey(timestampMs));
   }
 
@@ -246,12 +259,11 @@ public final class RemoteLog {
   }
 
   /**
-   * Releases the previous round's batches and adds this partition's pending ListOffsets requests to
-   * a new round. If the log end offset is known but the log start offset is not, this method also
-   * adds a request for the log start offset.
+   * Adds this partition's pending ListOffsets requests to a new round. If the log end offset is
+   * known but the log start offset is not, this method also adds a request for the log start
+   * offset.
    */
   void planLookups(Round round) {
-    chunk = null;
     if (failure != null) {
       return;
     }
@@ -280,6 +292,10 @@ public final class RemoteLog {
     } else {
       round.listOffset(this, Brokers.EARLIEST, start -> setBounds(start.offset(), end.offset()));
     }
+  }
+
+  void dropFetchedBatches() {
+    chunk = null;
   }
 
   private void setBounds(long start, long end) {

@@ -1,5 +1,7 @@
 package io.whence.remote;
 
+import com.google.common.primitives.Ints;
+import io.whence.model.CallMemory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
@@ -34,11 +36,16 @@ public final class RemoteReads {
   private static final int MIN_ROUND_BYTES = 64 << 10;
   private static final int SCAN_FETCH_BYTES = 256 << 10;
 
+  /** The scans, ListOffsets results and pending requests of one partition. */
+  private static final int LOG_BYTES = 2 << 10;
+
   /** Up to this many partitions, probes of large batches spend a round each to save bytes. */
   private static final int MAX_FRUGAL_PARTITIONS = 12;
 
   private static final long MAX_SCAN_NANOS = TimeUnit.SECONDS.toNanos(15);
   private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final String MEMORY_FULL =
+      "other lookups are using the memory for fetches; retry later";
 
   /**
    * Scans that count records may always use the first 1/16 of the budget. After that, a scan stops
@@ -55,6 +62,8 @@ public final class RemoteReads {
   private final ScanLimits limits;
   private final Brokers.Limits sourceLimits;
   private final Cancellation cancellation;
+  private final CallMemory memory;
+  private final int maxRoundBytes;
   private final RecordCursor cursor = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private final List<RemoteLog> logs = new ArrayList<>();
   private final Set<TopicPartition> partitions = new HashSet<>();
@@ -65,7 +74,7 @@ public final class RemoteReads {
   private long spentBytes;
   private long searchedBytes;
   private long probedBytes;
-  private int roundBytes = 2 * SCAN_FETCH_BYTES;
+  private int roundBytes;
   private long roundStartNanos;
 
   /**
@@ -75,6 +84,12 @@ public final class RemoteReads {
   private long delayNanos;
 
   private boolean backoffNeeded;
+
+  /** The time spent waiting for fetch memory. It does not count as scan time either. */
+  private long memoryWaitNanos;
+
+  private boolean awaitsMemory;
+  private boolean timedOutUnderLoad;
 
   /** A scan that needs another fetch. */
   private record PendingScan(RemoteLog log, Scan scan) {
@@ -87,7 +102,19 @@ public final class RemoteReads {
     }
   }
 
-  public RemoteReads(ScanLimits limits, Brokers.Limits sourceLimits, Cancellation cancellation) {
+  public RemoteReads(
+      ScanLimits limits,
+      Brokers.Limits sourceLimits,
+      Cancellation cancellation,
+      CallMemory memory) {
+    this.memory = memory;
+    // A round that waits for a failed leader must leave memory for other requests.
+    maxRoundBytes =
+        Ints.constrainToRange(
+            Ints.saturatedCast(sourceLimits.memory().limitBytes() / 3),
+            MIN_ROUND_BYTES,
+            MAX_ROUND_BYTES);
+    roundBytes = Math.min(2 * SCAN_FETCH_BYTES, maxRoundBytes);
     this.limits = limits;
     this.sourceLimits = sourceLimits;
     this.cancellation = cancellation;
@@ -101,6 +128,7 @@ public final class RemoteReads {
    * log can be read.
    */
   public RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
+    memory.reserve(LOG_BYTES);
     RemoteLog log = new RemoteLog(this, brokers, target, bounds);
     logs.add(log);
     partitions.add(target.partition());
@@ -109,6 +137,10 @@ public final class RemoteReads {
 
   ScanLimits limits() {
     return limits;
+  }
+
+  CallMemory memory() {
+    return memory;
   }
 
   RecordCursor cursor() {
@@ -125,21 +157,51 @@ public final class RemoteReads {
    * memory for fetch responses.
    */
   public Optional<Round> nextRound() {
+    long nowNanos = System.nanoTime();
+    memoryWaitNanos += awaitsMemory ? nowNanos - roundStartNanos : 0;
+    roundStartNanos = nowNanos;
     if (elapsedNanos() > availableNanos / 10 * 9) {
       WhenceException deadlineError =
-          WhenceException.of(
-              ErrorReason.LEADER_UNAVAILABLE, "the deadline is too close; retry with a longer one");
+          recordTimeout()
+              ? WhenceException.of(ErrorReason.OVERLOADED, MEMORY_FULL)
+              : WhenceException.of(
+                  ErrorReason.LEADER_UNAVAILABLE,
+                  "the deadline is too close; retry with a longer one");
       logs.forEach(log -> log.fail(deadlineError));
-    }
-    if (backoffNeeded) {
+    } else if (backoffNeeded
+        || (awaitsMemory && sourceLimits.memory().isFull() && !isOutOfScanTime())) {
       backoffNeeded = false;
       return Optional.empty();
     }
+    Round round = planRound();
+    awaitsMemory = !sourceLimits.memory().tryReserve(round.requestedBytes(), 0);
+    return awaitsMemory ? Optional.empty() : Optional.of(round);
+  }
+
+  /**
+   * Returns whether a scan ran out of time after waiting for memory, so that a retry may succeed.
+   */
+  boolean timedOutUnderLoad() {
+    return timedOutUnderLoad;
+  }
+
+  private boolean recordTimeout() {
+    timedOutUnderLoad = memoryWaitNanos > 0;
+    return timedOutUnderLoad;
+  }
+
+  private boolean isOutOfScanTime() {
+    return elapsedNanos() - delayNanos - memoryWaitNanos
+            > Math.min(availableNanos / 2, MAX_SCAN_NANOS)
+        || elapsedNanos() > availableNanos / 5 * 4;
+  }
+
+  private Round planRound() {
     // Reserve a third of the remaining time, so that an unresponsive leader fails only its own
     // partitions.
     long timeoutNanos =
         Math.min(sourceLimits.maxWait().toNanos(), cancellation.remainingNanos() / 3 * 2);
-    Round round = new Round(Duration.ofNanos(Math.max(1, timeoutNanos)));
+    Round round = new Round(Duration.ofNanos(Math.max(1, timeoutNanos)), memory);
     logs.forEach(log -> log.planLookups(round));
     List<PendingScan> pendingScans = pendingScans();
     addFetches(round, selectProbes(pendingScans), roundBytes);
@@ -157,10 +219,7 @@ public final class RemoteReads {
           selectScansWithinBudget(pendingScans, purposeToRun),
           (int) Math.min(roundBytes, limit));
     }
-    roundStartNanos = System.nanoTime();
-    return sourceLimits.memory().tryAcquire(round.requestedBytes())
-        ? Optional.of(round)
-        : Optional.empty();
+    return round;
   }
 
   /**
@@ -183,18 +242,19 @@ public final class RemoteReads {
   }
 
   /**
-   * Releases a round's fetch memory, and adapts the size of the next round to how long this one
-   * took.
+   * Drops a round's responses, releases their memory, and adapts the size of the next round to how
+   * long this one took.
    */
   public void release(Round round) {
-    round.cancel();
+    round.close();
+    logs.forEach(RemoteLog::dropFetchedBatches);
     sourceLimits.memory().release(round.requestedBytes());
     long roundNanos = System.nanoTime() - roundStartNanos;
     delayNanos += Math.max(0, roundNanos - SLOW_ROUND_NANOS);
     if (round.requestedBytes() >= roundBytes / 2) {
       roundBytes =
           roundNanos < SLOW_ROUND_NANOS
-              ? Math.min(2 * roundBytes, MAX_ROUND_BYTES)
+              ? Math.min(2 * roundBytes, maxRoundBytes)
               : Math.max(roundBytes / 2, MIN_ROUND_BYTES);
     }
   }
@@ -245,11 +305,13 @@ public final class RemoteReads {
     if (spentBytes >= budget) {
       return stop(pendingScans, overBudgetMessage());
     }
-    if (elapsedNanos() - delayNanos > Math.min(availableNanos / 2, MAX_SCAN_NANOS)
-        || elapsedNanos() > availableNanos / 5 * 4) {
+    if (isOutOfScanTime()) {
       Optional<String> quota =
           pendingScans.stream().findAny().flatMap(pending -> pending.log().brokers().throttling());
-      return stop(pendingScans, "the scan ran out of time" + quota.map(": "::concat).orElse(""));
+      Optional<String> load = recordTimeout() ? Optional.of(MEMORY_FULL) : Optional.empty();
+      return stop(
+          pendingScans,
+          "the scan ran out of time" + quota.or(() -> load).map(": "::concat).orElse(""));
     }
     List<PendingScan> candidates =
         pendingScans.stream().filter(pending -> pending.purpose() == purposeToRun).toList();

@@ -353,7 +353,7 @@ public final class RemoteSearch {
   RecordSummary requireComplete(Scan scan) {
     if (!scan.isComplete()) {
       throw log.error(
-          unindexedReason,
+          log.timedOutUnderLoad() ? ErrorReason.OVERLOADED : unindexedReason,
           "needs a scan of offsets that are not indexed, but "
               + scan.stopReason()
               + ". Raise the scan budget (scan.max_bytes), allow a bounded window or at_or_before (scan.allow_bounded), or index this range with the source's start setting",

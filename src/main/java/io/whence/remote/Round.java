@@ -1,5 +1,6 @@
 package io.whence.remote;
 
+import io.whence.model.CallMemory;
 import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -18,8 +20,11 @@ public final class Round {
   private final List<Exchange<?>> exchanges = new ArrayList<>();
   private final Set<Brokers> clients = new LinkedHashSet<>();
   private int requestedBytes;
+  private final CallMemory memory;
+  private final AtomicLong excessBytes = new AtomicLong();
 
-  Round(Duration timeout) {
+  Round(Duration timeout, CallMemory memory) {
+    this.memory = memory;
     this.timeout = timeout;
   }
 
@@ -63,9 +68,31 @@ public final class Round {
     clients.add(log.brokers());
     exchanges.add(
         new Exchange<>(
-            () -> log.brokers().fetch(log.target(), offset, maxBytes, timeout),
+            () ->
+                reservingExcess(
+                    log.brokers().fetch(log.target(), offset, maxBytes, timeout), maxBytes),
             onResponse,
             onFailure));
+  }
+
+  /**
+   * A broker returns a whole batch even if it exceeds the limit. The call pays for the excess, or
+   * else the response is dropped as it arrives.
+   */
+  private CompletableFuture<FetchedBatches> reservingExcess(
+      CompletableFuture<FetchedBatches> response, int maxBytes) {
+    CompletableFuture<FetchedBatches> reserved =
+        response.thenApply(
+            fetched -> {
+              int excess = fetched.bytes().remaining() - maxBytes;
+              if (excess > 0) {
+                memory.reserve(excess);
+                excessBytes.addAndGet(excess);
+              }
+              return fetched;
+            });
+    var unused = reserved.whenComplete((fetched, failure) -> response.cancel(false));
+    return reserved;
   }
 
   /** Sends the requests and returns their pending responses. */
@@ -84,8 +111,11 @@ public final class Round {
     exchanges.forEach(exchange -> exchange.complete(timeoutFailure));
   }
 
-  void cancel() {
+  /** Cancels the pending requests and drops the responses. */
+  void close() {
     exchanges.forEach(exchange -> exchange.response.cancel(false));
+    exchanges.clear();
+    memory.release(excessBytes.getAndSet(0));
   }
 
   /** One request, its pending response, and the callbacks that handle the response. */

@@ -11,6 +11,9 @@ import java.time.Duration;
  *     if it exceeds this limit
  */
 public record PlanLimits(Duration timeToLive, int plans, long partitions) {
+  /** The heap of a planned partition. One with long texts counts as several. */
+  public static final int PARTITION_BYTES = 480;
+
   public PlanLimits {
     if (timeToLive.isNegative() || timeToLive.isZero() || plans < 1 || partitions < 1) {
       throw new IllegalArgumentException("plan limits must be positive");

@@ -1,6 +1,7 @@
 package io.whence.reset;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.commit.CommittedOffset;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.time.InstantSource;
@@ -64,7 +65,7 @@ public final class ResetPlans {
   void storeIfAbsent(ResetPlan plan) {
     synchronized (lock) {
       if (plans.putIfAbsent(plan.id(), new PlanState(plan)) == null) {
-        partitionCount += plan.partitions().size();
+        partitionCount += weight(plan);
         evictOldest(clock.millis());
       }
     }
@@ -126,7 +127,20 @@ public final class ResetPlans {
         return;
       }
       oldestFirst.remove();
-      partitionCount -= oldest.plan().partitions().size();
+      partitionCount -= weight(oldest.plan());
     }
+  }
+
+  private static long weight(ResetPlan plan) {
+    long weight = 0;
+    for (PlannedReset reset : plan.partitions()) {
+      CommittedOffset stored = reset.start().storedOffset();
+      int chars =
+          reset.reason().length()
+              + reset.warnings().stream().mapToInt(String::length).sum()
+              + (stored == null ? 0 : stored.metadata().length());
+      weight += 1 + chars / PlanLimits.PARTITION_BYTES;
+    }
+    return weight;
   }
 }

@@ -1,6 +1,7 @@
 package io.whence.source;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.model.CallMemory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -26,30 +27,32 @@ import java.util.function.Supplier;
  * @param continuationExecutor runs the code that follows a wait (the continuation), to keep that
  *     code off the Kafka client's network thread
  * @param mayRetry whether {@link #backOff} allows retries
+ * @param memory counts what the call holds while it waits
  */
 public record BrokerWait(
     Cancellation cancellation,
     Executor executor,
     Semaphore permits,
     Executor continuationExecutor,
-    boolean mayRetry) {
+    boolean mayRetry,
+    CallMemory memory) {
   private static final long POLL_MS = 10;
 
   /** The permits that {@link #backOff} leaves for calls whose partitions are healthy. */
   private static final int RESERVED_PERMITS = 64;
 
   public BrokerWait(Cancellation cancellation, Executor executor, Semaphore permits) {
-    this(cancellation, executor, permits, executor, true);
+    this(cancellation, executor, permits, executor, true, CallMemory.UNLIMITED);
   }
 
   /** Returns a copy that resumes on an event loop. Use it only if the continuation never blocks. */
   public BrokerWait resumingOn(Executor loop) {
-    return new BrokerWait(cancellation, executor, permits, loop, mayRetry);
+    return new BrokerWait(cancellation, executor, permits, loop, mayRetry, memory);
   }
 
   /** Returns a copy for a request that has an alternative to waiting for an election. */
   public BrokerWait withoutRetries() {
-    return new BrokerWait(cancellation, executor, permits, continuationExecutor, false);
+    return new BrokerWait(cancellation, executor, permits, continuationExecutor, false, memory);
   }
 
   /**

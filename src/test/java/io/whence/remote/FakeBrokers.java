@@ -1,5 +1,6 @@
 package io.whence.remote;
 
+import io.whence.model.ByteBudget;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -49,7 +49,7 @@ public final class FakeBrokers implements Brokers {
   public long unreadableBelow;
   public long scanBytes = ScanLimits.DEFAULT_BYTES;
 
-  private final Semaphore memory = new Semaphore(64 << 20);
+  private final ByteBudget memory = new ByteBudget(64 << 20);
   private final List<List<RecordBatch>> segments;
   private final List<RecordBatch> batches;
   private final LeaderHistory history;

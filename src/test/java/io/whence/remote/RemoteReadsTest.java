@@ -2,18 +2,23 @@ package io.whence.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
 import io.whence.lookup.PartitionLookups;
 import io.whence.lookup.PeerViews;
+import io.whence.model.ByteBudget;
+import io.whence.model.CallMemory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
 import io.whence.model.OffsetRange;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.TimeWindow;
+import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
@@ -30,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -50,7 +56,7 @@ class RemoteReadsTest {
 
   @AfterEach
   void assertFetchMemoryIsReleased() {
-    assertThat(broker.limits().memory().availablePermits()).isEqualTo(64 << 20);
+    assertThat(broker.limits().memory().usedBytes()).isZero();
   }
 
   private <R> Function<TopicPartition, R> run(
@@ -311,5 +317,46 @@ class RemoteReadsTest {
 
     assertFails(() -> lookUpTimestamps(200, afterFirstFetch), ErrorReason.DEADLINE_EXCEEDED);
     assertThat(broker.rounds).isEqualTo(4);
+  }
+
+  @Test
+  void fetchMemory_isHeldWhileALookupReadsTheResponse() {
+    Function<LogView, Long> usedBytes =
+        log -> {
+          offsetAt(log, T + 777);
+          return broker.limits().memory().usedBytes();
+        };
+    assertThat(run(0, false, usedBytes).apply(ALL.get(0)))
+        .isGreaterThanOrEqualTo(20_000L * ALL.size());
+  }
+
+  @Test
+  void fetchMemoryStaysFull_lookupWaitsAndThenFailsAsOverloaded() {
+    ByteBudget memory = broker.limits().memory();
+    assertThat(memory.tryReserve(memory.limitBytes(), 0)).isTrue();
+    Cancellation oneSecond =
+        new Cancellation() {
+          @Override
+          public void check() {}
+
+          @Override
+          public long remainingNanos() {
+            return 1_000_000_000;
+          }
+        };
+    RemoteReads reads =
+        new RemoteReads(ScanLimits.DEFAULT, broker.limits(), oneSecond, CallMemory.UNLIMITED);
+    RemoteLog log =
+        reads.open(
+            broker,
+            new Brokers.Target(ALL.get(0), new TopicId(new UUID(1, 1)), LEVEL),
+            new LogBounds(0, 2_000));
+    assertThatThrownBy(log::scanLogStart).isInstanceOf(ResponsePending.class);
+    assertThat(reads.nextRound()).isEmpty();
+
+    await().until(() -> reads.nextRound().isPresent());
+
+    assertFails(log::scanLogStart, ErrorReason.OVERLOADED);
+    memory.release(memory.limitBytes());
   }
 }

@@ -57,8 +57,16 @@ final class ConfigChecks {
         config.limits().callsInFlightPerConnection());
     checkPositive("whence.limits.default-deadline", config.limits().defaultDeadline());
     checkPositive("whence.limits.stream-stall", config.limits().streamStall());
+    config
+        .limits()
+        .callMemory()
+        .ifPresent(
+            size -> checkPositive("whence.limits.call-memory", Long.signum(size.asLongValue())));
     checkPositive("whence.limits.watches", config.limits().watches());
-    checkPositive("whence.limits.watched-partitions", config.limits().watchedPartitions());
+    config
+        .limits()
+        .watchedPartitions()
+        .ifPresent(value -> checkPositive("whence.limits.watched-partitions", value));
     checkPositive("whence.limits.watch-stall", config.limits().watchStall());
     checkPositive("whence.workers.threads", config.workers().threads().orElse(1));
     checkPositive("whence.workers.write-threads", config.workers().writeThreads().orElse(1));
@@ -75,8 +83,8 @@ final class ConfigChecks {
     checkPositive("whence.groups.retention", groups.retention());
     checkPositive("whence.groups.expiry-interval", groups.expiryInterval());
     checkBetween("whence.groups.history", 0, MAX_HISTORY, groups.history());
-    checkPositive("whence.groups.request-window", groups.requestWindow());
-    checkPositive("whence.groups.max-requests", groups.maxRequests());
+    groups.requestWindow().ifPresent(value -> checkPositive("whence.groups.request-window", value));
+    groups.maxRequests().ifPresent(value -> checkPositive("whence.groups.max-requests", value));
     checkPositive("whence.groups.plan-ttl", groups.planTtl());
     checkBetween(
         "whence.groups.metadata-max-chars", 0, MAX_METADATA_CHARS, groups.metadataMaxChars());

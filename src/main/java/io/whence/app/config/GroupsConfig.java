@@ -3,6 +3,8 @@ package io.whence.app.config;
 import io.quarkus.runtime.configuration.MemorySize;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Consumer group offsets ({@code whence.groups.*}). */
 public interface GroupsConfig {
@@ -24,16 +26,18 @@ public interface GroupsConfig {
   @WithDefault("10")
   int history();
 
-  /** How long retries are deduplicated by request ID; positive. */
-  @WithDefault("15m")
-  Duration requestWindow();
+  /**
+   * How long retries are deduplicated by request ID; positive. Default: 15 minutes, or as little as
+   * one minute if a Kafka source is short of memory.
+   */
+  Optional<Duration> requestWindow();
 
   /**
    * Maximum number of request IDs stored for deduplication; positive. At the limit, requests with a
-   * new ID fail with {@code OVERLOADED} until the oldest ID expires.
+   * new ID fail with {@code OVERLOADED} until the oldest ID expires. Default: as many as fit their
+   * share of the heap, up to a million.
    */
-  @WithDefault("1000000")
-  int maxRequests();
+  OptionalInt maxRequests();
 
   /** How long an offset reset plan can be applied after it was created; positive. */
   @WithDefault("10m")

@@ -1,7 +1,10 @@
 package io.whence.app.config;
 
+import io.quarkus.runtime.configuration.MemorySize;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Request and concurrency limits ({@code whence.limits.*}). */
 public interface LimitsConfig {
@@ -28,6 +31,9 @@ public interface LimitsConfig {
   @WithDefault("500")
   int callsInFlightPerConnection();
 
+  /** Heap for the calls in progress; positive. Default: a quarter of the heap above 64 MiB. */
+  Optional<MemorySize> callMemory();
+
   /** Deadline for calls that set none; positive. */
   @WithDefault("30s")
   Duration defaultDeadline();
@@ -48,10 +54,9 @@ public interface LimitsConfig {
 
   /**
    * Maximum partitions across all watches. One connection may use 25% of this limit. Each partition
-   * takes up to 1 KiB of memory.
+   * takes up to 1 KiB of memory. Default: 100,000, or fewer on a heap below 1 GiB.
    */
-  @WithDefault("100000")
-  int watchedPartitions();
+  OptionalInt watchedPartitions();
 
   /**
    * How long a {@code WatchTimestamp} client may stop reading before its watch is closed; positive.

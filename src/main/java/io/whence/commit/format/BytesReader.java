@@ -74,6 +74,18 @@ public final class BytesReader {
     throw malformed("an unsigned varint of at most 5 bytes", "a longer one");
   }
 
+  long readVarlong() {
+    long value = 0;
+    for (int shift = 0; shift < Long.SIZE; shift += 7) {
+      byte next = readByte();
+      value |= (next & 0x7fL) << shift;
+      if (next >= 0) {
+        return (value >>> 1) ^ -(value & 1);
+      }
+    }
+    throw malformed("a varint of at most 10 bytes", "a longer one");
+  }
+
   public byte[] readBytes(int length) {
     if (length < 0) {
       throw malformed("a length", Integer.toString(length));

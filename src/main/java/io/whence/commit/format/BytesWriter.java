@@ -83,6 +83,15 @@ public final class BytesWriter {
     return writeByte(remaining);
   }
 
+  /** Writes a zigzag-encoded varint. */
+  BytesWriter writeVarlong(long value) {
+    long remaining = (value << 1) ^ (value >> 63);
+    for (; (remaining & ~0x7fL) != 0; remaining >>>= 7) {
+      writeByte((int) remaining | 0x80);
+    }
+    return writeByte((int) remaining);
+  }
+
   public BytesWriter writeBoolean(boolean value) {
     return writeByte(value ? 1 : 0);
   }

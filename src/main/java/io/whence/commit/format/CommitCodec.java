@@ -53,6 +53,35 @@ public final class CommitCodec {
         OUTCOMES[outcome], previousOffset, currentOffset, failed ? readFailure(in) : null);
   }
 
+  /** Encodes results in a few bytes each. This form is for memory only, so it may change. */
+  public static byte[] pack(List<CommitResult> results) {
+    return new BytesWriter(Long.BYTES * results.size())
+        .writeList(
+            results,
+            (result, out) -> {
+              out.writeByte(result.outcome().ordinal())
+                  .writeVarlong(result.previousOffset())
+                  .writeVarlong(result.currentOffset() - result.previousOffset());
+              result.failure().ifPresent(failure -> writeFailure(failure, out));
+            })
+        .toBytes();
+  }
+
+  public static List<CommitResult> unpack(byte[] packed) {
+    return new BytesReader(packed, "commit results")
+        .readList(
+            in -> {
+              CommitOutcome outcome = OUTCOMES[in.readByte()];
+              long previous = in.readVarlong();
+              long current = previous + in.readVarlong();
+              return new CommitResult(
+                  outcome,
+                  previous,
+                  current,
+                  outcome == CommitOutcome.FAILED ? readFailure(in) : null);
+            });
+  }
+
   private static ErrorReason reason(BytesReader in) {
     String name = in.readString();
     try {

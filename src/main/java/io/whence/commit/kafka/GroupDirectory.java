@@ -45,6 +45,9 @@ final class GroupDirectory {
   private final GroupFailures failures;
   private final OffsetsTopicLeaderCheck leaders;
 
+  /** The size of a group in the last listing, which predicts the memory for the next one. */
+  private volatile long meanOffsetsPerGroup = 32;
+
   GroupDirectory(ReconnectingAdmin admin, GroupFailures failures, OffsetsTopicLeaderCheck leaders) {
     this.admin = admin;
     this.failures = failures;
@@ -87,6 +90,10 @@ final class GroupDirectory {
     return AdminCalls.send(
             wait, listingDeadline, () -> list(listingDeadline), PendingListing::responses)
         .map(listing -> filterListings(listing, filter, errors))
+        .invoke(
+            listings ->
+                wait.memory()
+                    .reserve(listings.size() * (meanOffsetsPerGroup + 1) * GroupFetch.OFFSET_BYTES))
         .chain(
             listings ->
                 AdminCalls.send(
@@ -101,6 +108,10 @@ final class GroupDirectory {
               if (groups.isEmpty() && !errors.isEmpty()) {
                 throw errors.get(0);
               }
+              groups.stream()
+                  .mapToLong(Group::offsetCount)
+                  .average()
+                  .ifPresent(mean -> meanOffsetsPerGroup = (long) mean);
               return new GroupReadResult(groups, errors);
             })
         .onFailure(KafkaException.class)

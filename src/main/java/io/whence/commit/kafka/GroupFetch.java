@@ -28,6 +28,9 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  * the transaction. Not thread-safe.
  */
 final class GroupFetch {
+  /** The heap of a committed offset in the admin client's result and in its {@link Group}. */
+  static final long OFFSET_BYTES = 200;
+
   private static final int GROUPS_PER_REQUEST = 100;
 
   /**
@@ -125,6 +128,9 @@ final class GroupFetch {
       Group latest = offsets(name, responses.latest());
       Group stable = offsets(name, responses.stable());
       boolean isStable = latest.partitions().stream().allMatch(p -> stable.offset(p).isPresent());
+      if (!groups.containsKey(name)) {
+        wait.memory().reserve(latest.offsetCount() * OFFSET_BYTES);
+      }
       groups.put(name, isStable ? stable : latest);
       return isStable;
     } catch (RuntimeException e) {

@@ -1,9 +1,9 @@
 package io.whence.commit.kafka;
 
 import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import io.whence.kafka.protocol.commit.GroupProducer;
 import io.whence.kafka.protocol.commit.ProtocolClient;
+import io.whence.model.HeapShare;
 
 /**
  * Caches one transactional producer per group for reuse across commits. Every Whence release uses
@@ -11,10 +11,11 @@ import io.whence.kafka.protocol.commit.ProtocolClient;
  * fence each other even if they run different releases. Thread-safe.
  */
 final class GroupProducers {
-  private static final int MAX_GROUPS = 20_000;
 
   private final Cache<String, GroupProducer> producers =
-      CacheBuilder.newBuilder().maximumSize(MAX_GROUPS).build();
+      HeapShare.GROUP_ROUTES
+          .<String, GroupProducer>cache(3, (group, producer) -> 300 + 2 * group.length())
+          .build();
   private final ProtocolClient client;
   private final String prefix;
   private volatile boolean omitMemberIds;

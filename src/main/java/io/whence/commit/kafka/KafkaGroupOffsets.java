@@ -75,6 +75,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final ReconnectingAdmin commitAdmin;
   private final GroupQueues queues;
   private final RequestIdCache requestIds;
+  private final boolean isShared;
   private final GroupFailures failures;
   private final CoordinatorRetries retries;
   private final WriteReadiness readiness;
@@ -101,6 +102,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     this.commitAdmin = commitAdmin;
     queues = new GroupQueues(options.executor());
     requestIds = new RequestIdCache(options.requestCacheLimits(), options.clock());
+    isShared = cluster.isPresent();
     client = new ProtocolClient(clients, ClientSettings.commits(options), options.requestTimeout());
     failures = new GroupFailures(options.source(), client::throttling);
     directory =
@@ -185,6 +187,11 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private static ResultStore resultStore(
       StateTopic topic, KafkaGroupOptions options, SharingOptions sharing) {
     return new ResultStore(topic, options.clock(), limits(options, sharing));
+  }
+
+  /** Returns how far back retries are currently deduplicated. */
+  public Duration requestWindow() {
+    return isShared ? options.requestCacheLimits().window() : requestIds.window();
   }
 
   private static ResultStore.Limits limits(KafkaGroupOptions options, SharingOptions sharing) {

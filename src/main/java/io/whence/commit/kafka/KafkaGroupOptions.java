@@ -35,8 +35,15 @@ public record KafkaGroupOptions(
    *
    * @param window how long a result is kept; must be positive
    * @param limit the maximum number of results; must be positive
+   * @param minWindow how long a result is kept even if memory is short
+   * @param maxBytes the heap that the results may use
    */
-  public record RequestCacheLimits(Duration window, int limit) {
+  public record RequestCacheLimits(Duration window, int limit, Duration minWindow, long maxBytes) {
+    /** Creates limits under which only the number of results counts. */
+    public RequestCacheLimits(Duration window, int limit) {
+      this(window, limit, window, Long.MAX_VALUE);
+    }
+
     public RequestCacheLimits {
       if (window.isNegative() || window.isZero() || limit < 1) {
         throw new IllegalArgumentException(

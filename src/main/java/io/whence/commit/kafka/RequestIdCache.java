@@ -4,16 +4,20 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
+import io.whence.commit.format.CommitCodec;
+import io.whence.commit.format.RequestKey;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.commit.rules.CommitRules;
 import io.whence.kafka.KafkaErrors;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,17 +29,26 @@ import org.jspecify.annotations.Nullable;
  * cache precedes the group's queue, so a retry gets its result even while later commits block the
  * queue.
  *
- * <p>Invariant: no result is evicted within the deduplication window; a full cache rejects new IDs
- * instead. Thread-safe.
+ * <p>When memory is short, the oldest results are evicted early. Invariant: no result is evicted
+ * within the minimum window; a full cache rejects new IDs instead. Thread-safe.
  */
 final class RequestIdCache {
+  /** The heap of an entry, apart from its packed results. */
+  private static final int ENTRY_BYTES = 144;
+
   private final Object lock = new Object();
   private final KafkaGroupOptions.RequestCacheLimits cacheLimits;
   private final InstantSource clock;
 
   /** The cached requests, oldest first. */
   @GuardedBy("lock")
-  private final Map<Key, CachedRequest> requests = new LinkedHashMap<>();
+  private final Map<RequestKey, CachedRequest> requests = new LinkedHashMap<>();
+
+  @GuardedBy("lock")
+  private long bytes;
+
+  /** When the last evicted request was received. */
+  private volatile OptionalLong evictedUpToMs = OptionalLong.empty();
 
   RequestIdCache(KafkaGroupOptions.RequestCacheLimits limits, InstantSource clock) {
     this.cacheLimits = limits;
@@ -49,7 +62,22 @@ final class RequestIdCache {
     CompletableFuture<List<CommitResult>> begin(CommitRequest request, Cancellation cancellation);
   }
 
-  private record Key(String group, String requestId) {}
+  /** The state of one request ID. Guarded by the cache's lock. */
+  private static final class CachedRequest {
+    private final long fingerprint;
+    private final long receivedMs;
+    private byte[] packedResults = CommitCodec.pack(List.of());
+    private @Nullable Attempt running;
+
+    CachedRequest(long fingerprint, long receivedMs) {
+      this.fingerprint = fingerprint;
+      this.receivedMs = receivedMs;
+    }
+
+    long heapBytes() {
+      return (long) ENTRY_BYTES + packedResults.length;
+    }
+  }
 
   /**
    * Runs a request, or returns the result of an earlier one with the same ID.
@@ -60,56 +88,71 @@ final class RequestIdCache {
    * @throws WhenceException {@code REQUEST_ID_REUSED} or {@code OVERLOADED}
    */
   CommitReply commit(CommitRequest request, Cancellation cancellation, CommitRunner runner) {
-    Key key = new Key(request.group(), request.requestId());
+    RequestKey key = RequestKey.of(request.group(), request.requestId());
     long fingerprint = CommitRules.fingerprint(request);
-    CachedRequest cached;
     boolean isRetry;
     boolean startsAttempt;
-    CompletableFuture<List<CommitResult>> results;
+    Attempt attempt;
     synchronized (lock) {
-      evictExpired();
-      isRetry = requests.containsKey(key);
-      if (!isRetry && requests.size() >= cacheLimits.limit()) {
-        throw CommitFailures.tooManyRequests(cacheLimits.limit());
-      }
-      cached =
-          requests.computeIfAbsent(key, k -> new CachedRequest(k, fingerprint, clock.millis()));
-      if (cached.fingerprint != fingerprint) {
+      evict();
+      CachedRequest cached = requests.get(key);
+      isRetry = cached != null;
+      if (cached == null) {
+        cached = add(key, fingerprint);
+      } else if (cached.fingerprint != fingerprint) {
         throw CommitFailures.requestIdReused(request.group(), request.requestId());
       }
-      startsAttempt = cached.join(cancellation);
-      results = cached.results;
+      attempt = cached.running;
+      startsAttempt = attempt == null;
+      if (attempt == null) {
+        EarlierResults earlier = new EarlierResults(CommitCodec.unpack(cached.packedResults));
+        if (!earlier.isEmpty() && !earlier.hasRetriable()) {
+          return CommitReply.deferred(CompletableFuture.completedFuture(earlier.entries()), true);
+        }
+        attempt = new Attempt(key, cached, earlier);
+        cached.running = attempt;
+      }
+      attempt.waitingCalls.add(cancellation);
     }
     if (startsAttempt) {
-      cached.begin(request, runner);
+      attempt.begin(request, runner);
     }
-    return CommitReply.deferred(results.copy(), isRetry);
+    return CommitReply.deferred(attempt.results.copy(), isRetry);
   }
 
-  /**
-   * The results of one request ID, and the calls that wait for its running attempt. An attempt is
-   * one execution of the request. The fields are modified only while the cache's lock is held.
-   * Thread-safe.
-   */
-  private final class CachedRequest implements Cancellation {
-    private final Key key;
-    private final long fingerprint;
-    private final long receivedMs;
+  /** Returns how far back every request ID is still known. */
+  Duration window() {
+    long windowMs = cacheLimits.window().toMillis();
+    long nowMs = clock.millis();
+    return Duration.ofMillis(Math.min(windowMs, nowMs - evictedUpToMs.orElse(nowMs - windowMs)));
+  }
 
-    /** The calls that wait for the running attempt. */
+  @GuardedBy("lock")
+  private CachedRequest add(RequestKey key, long fingerprint) {
+    if (requests.size() >= cacheLimits.limit()) {
+      throw CommitFailures.tooManyRequests(cacheLimits.limit());
+    }
+    if (bytes >= cacheLimits.maxBytes()) {
+      throw CommitFailures.requestMemoryFull(cacheLimits.minWindow());
+    }
+    CachedRequest cached = new CachedRequest(fingerprint, clock.millis());
+    requests.put(key, cached);
+    bytes += cached.heapBytes();
+    return cached;
+  }
+
+  /** One execution of a request, and the calls that wait for it. Thread-safe. */
+  private final class Attempt implements Cancellation {
+    private final RequestKey key;
+    private final CachedRequest cached;
+    private final EarlierResults earlier;
     private final Queue<Cancellation> waitingCalls = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<List<CommitResult>> results = new CompletableFuture<>();
 
-    private volatile EarlierResults earlier = EarlierResults.NONE;
-
-    /** The results of the running attempt, or of the last attempt if none is running. */
-    private volatile CompletableFuture<List<CommitResult>> results = new CompletableFuture<>();
-
-    private volatile boolean running;
-
-    CachedRequest(Key key, long fingerprint, long receivedMs) {
+    Attempt(RequestKey key, CachedRequest cached, EarlierResults earlier) {
       this.key = key;
-      this.fingerprint = fingerprint;
-      this.receivedMs = receivedMs;
+      this.cached = cached;
+      this.earlier = earlier;
     }
 
     /** Throws only if every waiting call is cancelled. */
@@ -138,22 +181,6 @@ final class RequestIdCache {
           .orElse(Long.MAX_VALUE);
     }
 
-    /**
-     * Registers a call as waiting for the results, and returns whether that call must start a new
-     * attempt. The caller must hold the cache's lock.
-     */
-    boolean join(Cancellation call) {
-      boolean startsAttempt = !running && (earlier.isEmpty() || earlier.hasRetriable());
-      if (startsAttempt) {
-        running = true;
-        results = new CompletableFuture<>();
-      }
-      if (running) {
-        waitingCalls.add(call);
-      }
-      return startsAttempt;
-    }
-
     /** Starts an attempt for the entries that have no final result. */
     void begin(CommitRequest request, CommitRunner runner) {
       try {
@@ -168,42 +195,56 @@ final class RequestIdCache {
     /** Completes the attempt. If it failed as a whole, the earlier results stay cached. */
     private boolean complete(
         @Nullable List<CommitResult> attemptResults, @Nullable Throwable failure) {
-      CompletableFuture<List<CommitResult>> attempt;
       List<CommitResult> merged = List.of();
-      synchronized (lock) {
-        attempt = results;
-        if (attemptResults != null) {
-          merged = earlier.merge(attemptResults);
-          earlier = new EarlierResults(merged);
-        } else if (failure != null && KafkaErrors.cause(failure) instanceof WhenceException cause) {
+      // Update the cache first, because a notified client may retry immediately.
+      if (attemptResults != null) {
+        merged = earlier.merge(attemptResults);
+        store(merged, !new EarlierResults(merged).releasesId());
+      } else {
+        store(earlier.entries(), !earlier.isEmpty());
+        if (failure != null && KafkaErrors.cause(failure) instanceof WhenceException cause) {
           merged = earlier.failRetriable(cause);
-        }
-        // Update the state first, because a notified client may retry immediately.
-        running = false;
-        waitingCalls.clear();
-        if (attemptResults == null ? earlier.isEmpty() : earlier.releasesId()) {
-          requests.remove(key);
         }
       }
       if (attemptResults != null || !merged.isEmpty()) {
-        return attempt.complete(merged);
+        return results.complete(merged);
       }
-      return attempt.completeExceptionally(
+      return results.completeExceptionally(
           failure == null ? new IllegalStateException("neither results nor a failure") : failure);
+    }
+
+    private void store(List<CommitResult> entries, boolean keepsId) {
+      byte[] packed = CommitCodec.pack(entries);
+      synchronized (lock) {
+        cached.running = null;
+        waitingCalls.clear();
+        bytes -= cached.heapBytes();
+        if (keepsId) {
+          cached.packedResults = packed;
+          bytes += cached.heapBytes();
+        } else {
+          requests.remove(key);
+        }
+      }
     }
   }
 
   @GuardedBy("lock")
-  private void evictExpired() {
+  private void evict() {
     long nowMs = clock.millis();
     for (Iterator<CachedRequest> oldestFirst = requests.values().iterator();
         oldestFirst.hasNext(); ) {
       CachedRequest cached = oldestFirst.next();
-      boolean expired = nowMs - cached.receivedMs >= cacheLimits.window().toMillis();
-      if (!expired || cached.running) {
+      Duration window =
+          bytes >= cacheLimits.maxBytes() ? cacheLimits.minWindow() : cacheLimits.window();
+      if (nowMs - cached.receivedMs < window.toMillis()) {
         return;
       }
-      oldestFirst.remove();
+      if (cached.running == null) {
+        oldestFirst.remove();
+        bytes -= cached.heapBytes();
+        evictedUpToMs = OptionalLong.of(cached.receivedMs);
+      }
     }
   }
 }

@@ -2,7 +2,6 @@ package io.whence.commit.kafka;
 
 import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.Expected;
@@ -16,6 +15,7 @@ import io.whence.kafka.TopicIds;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.kafka.protocol.commit.SharedReads;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.LogBounds;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -57,13 +57,14 @@ final class TopicChecks {
   /** Placeholder log bounds that accept any offset, for an entry whose bounds were not fetched. */
   private static final LogBounds UNBOUNDED = new LogBounds(0, Long.MAX_VALUE);
 
-  private static final int MAX_CACHED_TOPICS = 2_000;
-
   private final ReconnectingAdmin admin;
   private final SharedReads requests;
   private final GroupFailures failures;
   private final Cache<String, TopicDescription> cache =
-      CacheBuilder.newBuilder().maximumSize(MAX_CACHED_TOPICS).build();
+      HeapShare.TOPIC_METADATA
+          .<String, TopicDescription>cache(
+              1, (name, topic) -> 300 + 200 * topic.partitions().size())
+          .build();
 
   /**
    * The result of checking the entries of a commit.

@@ -1,9 +1,11 @@
 package io.whence.commit.rules;
 
 import io.whence.commit.format.OffsetsTopic;
+import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
 import io.whence.model.Failures;
 import io.whence.model.WhenceException;
+import java.time.Duration;
 import java.util.stream.Stream;
 
 /** The errors returned for failed commits and deletions. */
@@ -59,5 +61,13 @@ public final class CommitFailures {
             + limit
             + " stored requests is reached (whence.groups.max-requests); retry later, or commit "
             + "without a request_id");
+  }
+
+  public static WhenceException requestMemoryFull(Duration window) {
+    return WhenceException.of(
+        ErrorReason.OVERLOADED,
+        "request_id: the results of the last "
+            + Durations.format(window)
+            + " fill their share of the heap; retry later, commit less often, or give the server more heap");
   }
 }

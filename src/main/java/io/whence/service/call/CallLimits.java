@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param callsInFlight the maximum number of queued and running calls, across all connections
  * @param defaultDeadline the timeout of calls that have no deadline
  * @param requestBytes the maximum size of a request, which the transport enforces
+ * @param memoryBytes the heap that all calls in progress may hold
  */
 public record CallLimits(
     int partitions,
@@ -19,7 +20,8 @@ public record CallLimits(
     int callsInFlight,
     int callsInFlightPerConnection,
     Duration defaultDeadline,
-    int requestBytes) {
+    int requestBytes,
+    long memoryBytes) {
   /** Creates the limits for in-process calls, whose requests can have any size. */
   public CallLimits(
       int partitions,
@@ -35,7 +37,8 @@ public record CallLimits(
         callsInFlight,
         callsInFlightPerConnection,
         defaultDeadline,
-        Integer.MAX_VALUE);
+        Integer.MAX_VALUE,
+        Long.MAX_VALUE);
   }
 
   public CallLimits {

@@ -4,6 +4,7 @@ import io.whence.auth.Permission;
 import io.whence.auth.Resource;
 import io.whence.commit.GroupOffsets;
 import io.whence.decode.RecordDecoder;
+import io.whence.model.CallMemory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -43,6 +44,10 @@ public record CallScope(
 
   public Cancellation cancellation() {
     return context;
+  }
+
+  public CallMemory memory() {
+    return brokerWait.memory();
   }
 
   /** Offers work to an idle lookup worker. It is dropped if there is none. */

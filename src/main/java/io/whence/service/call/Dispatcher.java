@@ -3,6 +3,7 @@ package io.whence.service.call;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.whence.auth.Permission;
+import io.whence.model.CallMemory;
 import io.whence.model.WhenceException;
 import io.whence.service.access.AccessControl;
 import io.whence.service.access.AccessRequest;
@@ -13,6 +14,7 @@ import io.whence.source.BrokerWait;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -60,6 +62,7 @@ public final class Dispatcher {
   private final Supplier<OpenSources> sources;
   private final CallListener listener;
   private final CallAdmission admission;
+  private final CallMemoryPool memoryPool;
   private final AccessControl accessControl;
   private final Peers peers;
   private final CallGate gate;
@@ -109,6 +112,7 @@ public final class Dispatcher {
     this.sources = sources;
     this.listener = listener;
     this.admission = new CallAdmission(limits);
+    this.memoryPool = new CallMemoryPool(limits.memoryBytes());
   }
 
   /**
@@ -141,10 +145,17 @@ public final class Dispatcher {
     AccessRequest call =
         context.caller().accessRequest(rpc, operation.permission(), AccessRequest.Kind.STREAM);
     Function<CallAccess, Multi<R>> start =
-        access ->
-            operation
-                .handler()
-                .apply(request, scope(rpc, WorkerPool.LOOKUPS, clock.millis(), context, access));
+        access -> {
+          CallMemoryPool.Account memory = openAccount(rpc, WorkerPool.LOOKUPS, context.caller());
+          CallScope scope = scope(rpc, WorkerPool.LOOKUPS, clock.millis(), context, access, memory);
+          try {
+            memory.reserve(RequestSize.of(request));
+            return operation.handler().apply(request, scope).onTermination().invoke(memory::close);
+          } catch (RuntimeException e) {
+            memory.close();
+            throw e;
+          }
+        };
     return Multi.createFrom()
         .<R>deferred(() -> gate(context.caller()).stream(call, context, start))
         .onFailure()
@@ -203,6 +214,11 @@ public final class Dispatcher {
     return admission.callsInFlight(pool);
   }
 
+  /** Returns the estimated heap that the calls in progress hold. */
+  public long memoryBytes() {
+    return memoryPool.usedBytes();
+  }
+
   public CallThreads threads() {
     return threads;
   }
@@ -224,24 +240,30 @@ public final class Dispatcher {
       Q request,
       long arrivalMs,
       RequestContext context,
-      CallAccess access) {
-    CallScope scope = scope(operation.name(), operation.pool(), arrivalMs, context, access);
+      CallAccess access,
+      CallMemoryPool.Account memory) {
+    CallScope scope = scope(operation.name(), operation.pool(), arrivalMs, context, access, memory);
     if (operation instanceof Operation.Sliced<Q, R> sliced) {
       return (context.caller().isPeer() ? peerScheduler : clientScheduler)
-          .run(sliced.handler().apply(request, scope), context);
+          .run(sliced.handler().apply(request, scope), context, memory);
     }
+    memory.reserve(RequestSize.of(request));
     return Uni.createFrom()
-        .<R>deferred(() -> runOnWorker((Operation.Pooled<Q, R>) operation, request, scope))
+        .<R>deferred(() -> runOnWorker((Operation.Pooled<Q, R>) operation, request, scope, memory))
         .runSubscriptionOn(task -> threads.submit(operation.pool(), context, task));
   }
 
   private CallScope scope(
-      String rpc, WorkerPool pool, long arrivalMs, RequestContext context, CallAccess access) {
-    BrokerWait wait =
-        new BrokerWait(
-            context,
-            task -> threads.resume(pool, context, task),
-            pool == WorkerPool.WRITES ? writeBrokerWaitPermits : lookupBrokerWaitPermits);
+      String rpc,
+      WorkerPool pool,
+      long arrivalMs,
+      RequestContext context,
+      CallAccess access,
+      CallMemory memory) {
+    Executor workers = task -> threads.resume(pool, context, task);
+    Semaphore permits =
+        pool == WorkerPool.WRITES ? writeBrokerWaitPermits : lookupBrokerWaitPermits;
+    BrokerWait wait = new BrokerWait(context, workers, permits, workers, true, memory);
     PeerIdentity peer = context.caller().peer();
     return new CallScope(
         rpc,
@@ -257,12 +279,15 @@ public final class Dispatcher {
   }
 
   private static <Q, R> Uni<R> runOnWorker(
-      Operation.Pooled<Q, R> operation, Q request, CallScope scope) {
+      Operation.Pooled<Q, R> operation, Q request, CallScope scope, CallMemoryPool.Account memory) {
     scope.context().check();
     CompletableFuture<R> result =
         operation.handler().apply(request, scope).subscribeAsCompletionStage();
     if (result.isDone()) {
       return Uni.createFrom().completionStage(result);
+    }
+    if (operation.pool() == WorkerPool.WRITES) {
+      memory.holdUntil(result);
     }
     // Apply the timeout to a copy of the future, so that a write that has started still completes
     // and is counted in the metrics.
@@ -288,10 +313,17 @@ public final class Dispatcher {
         .recoverWithNull();
   }
 
+  private CallMemoryPool.Account openAccount(String rpc, WorkerPool pool, Caller caller) {
+    return memoryPool.open(caller.connection(), reason -> overloaded(rpc, pool, caller, reason));
+  }
+
   private WhenceException overloaded(Operation<?, ?> operation, Caller caller, String reason) {
-    listener.onOverload(operation.name());
-    return Overload.error(
-        reason, threads.workers().expectedWaitNanos(operation.pool(), caller.connection()));
+    return overloaded(operation.name(), operation.pool(), caller, reason);
+  }
+
+  private WhenceException overloaded(String rpc, WorkerPool pool, Caller caller, String reason) {
+    listener.onOverload(rpc);
+    return Overload.error(reason, threads.workers().expectedWaitNanos(pool, caller.connection()));
   }
 
   /**
@@ -301,18 +333,33 @@ public final class Dispatcher {
   public final class Ticket<Q, R> {
     private final Operation<Q, R> operation;
     private final Caller caller;
+    private final CallMemoryPool.Account memory;
     private final long arrivalMs = clock.millis();
     private @Nullable WhenceException rejection;
 
     private Ticket(Operation<Q, R> operation, Caller caller) {
       this.operation = operation;
       this.caller = caller;
+      memory = openAccount(operation.name(), operation.pool(), caller);
       admission.enter(operation.pool(), caller.connection()).ifPresent(this::reject);
     }
 
     /** Causes {@link #run} to fail with {@code OVERLOADED}. */
     public void reject(String reason) {
       rejection = overloaded(operation, caller, reason);
+    }
+
+    /** Counts a request that is queued in its stream, or rejects it. */
+    public void reserveMemory(long bytes) {
+      try {
+        memory.reserve(bytes);
+      } catch (WhenceException e) {
+        rejection = e;
+      }
+    }
+
+    public void releaseMemory(long bytes) {
+      memory.release(bytes);
     }
 
     public boolean isRejected() {
@@ -340,10 +387,11 @@ public final class Dispatcher {
           .call(
               accessRequest(operation, caller),
               context,
-              access -> execute(operation, request, arrivalMs, context, access));
+              access -> execute(operation, request, arrivalMs, context, access, memory));
     }
 
     public void release() {
+      memory.close();
       admission.leave(operation.pool(), caller.connection());
     }
 

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 public final class Overload {
   public static final String RETRY_AFTER_MS = "retry_after_ms";
   static final String QUEUE_FULL = "server overloaded: too many calls are queued";
+  static final String MEMORY_FULL =
+      "server overloaded: other calls are using all of whence.limits.call-memory";
   static final String QUEUE_TIME_EXCEEDS_DEADLINE =
       "server overloaded: the deadline would pass before a worker is available";
 

@@ -1,5 +1,6 @@
 package io.whence.service.call;
 
+import io.whence.model.HeapShare;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -9,8 +10,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * never run. Thread-safe.
  */
 public final class RequestMemoryQuota {
-  /** The server-wide limit is the maximum heap size divided by this value. */
-  private static final int HEAP_DIVISOR = 8;
 
   /** The per-connection limit is the server-wide limit divided by this value. */
   private static final int CONNECTION_DIVISOR = 4;
@@ -22,8 +21,9 @@ public final class RequestMemoryQuota {
     this.serverBytes = serverBytes;
   }
 
+  /** Leaves a part of the calls' share for running the requests. */
   public static long maxServerBytes() {
-    return Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+    return HeapShare.CALLS.bytes() * 9 / 16;
   }
 
   public static long maxConnectionBytes() {

@@ -1,6 +1,7 @@
 package io.whence.service.call;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.model.CallMemory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -16,11 +17,12 @@ final class SliceScheduler {
     this.threads = threads;
   }
 
-  <R> Uni<R> run(SlicedTask<R> task, RequestContext context) {
+  <R> Uni<R> run(SlicedTask<R> task, RequestContext context, CallMemory memory) {
     SlicedTask.AdvanceStatus status = task.advance(new TimeSlice(threads.nanoClock()));
     if (status == SlicedTask.AdvanceStatus.DONE) {
       return Uni.createFrom().item(task.result());
     }
+    memory.reserve(RequestSize.CALL_BYTES + task.requestBytes());
     return Uni.createFrom()
         .<R>emitter(
             emitter -> {

@@ -1,5 +1,6 @@
 package io.whence.service.call;
 
+import io.whence.model.HeapShare;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -11,9 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class UnreadResponses {
   /** The limit per connection. */
   public static final long MAX_BYTES = 32L << 20;
-
-  /** The server-wide limit is the maximum heap size divided by this value. */
-  private static final int HEAP_DIVISOR = 8;
 
   private final AtomicLong serverBytes;
   private final AtomicLong bytes = new AtomicLong();
@@ -40,7 +38,11 @@ public final class UnreadResponses {
       return Optional.of(
           "the client has not read " + bytes + " bytes of responses on this connection");
     }
-    return serverBytes.get() > Runtime.getRuntime().maxMemory() / HEAP_DIVISOR
+    return serverRejection();
+  }
+
+  Optional<String> serverRejection() {
+    return serverBytes.get() > HeapShare.UNREAD_RESPONSES.bytes()
         ? Optional.of("clients have not read " + serverBytes + " bytes of responses")
         : Optional.empty();
   }

@@ -42,6 +42,9 @@ public final class CommitHandler {
 
   private static final Logger LOG = Logger.getLogger("io.whence.grpc.CommitCalls");
 
+  /** The heap of one entry's checks and result. */
+  private static final long ENTRY_BYTES = 200;
+
   private final CommitOffsetRequest request;
   private final CallScope scope;
   private final GroupOffsets groupOffsets;
@@ -61,6 +64,7 @@ public final class CommitHandler {
 
   public static Uni<CommitOffsetResponse> commit(CommitOffsetRequest request, CallScope scope) {
     CommitBatches batches = CommitBatches.of(request, scope.limits());
+    scope.memory().reserve(ENTRY_BYTES * request.getEntriesCount());
     CommitHandler handler = new CommitHandler(request, scope, batches);
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
     return handler.commitAllGroups();

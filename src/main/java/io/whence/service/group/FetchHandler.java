@@ -58,7 +58,7 @@ public final class FetchHandler {
     offsetProtos =
         new OffsetProtos(
             scope, source, scope.groupOffsets(source), request.getHistory(), epochEnds);
-    partitionBudget = new PartitionBudget(scope.limits().partitions(), "partitions");
+    partitionBudget = PartitionBudget.forResults(scope);
     historyBudget =
         new PartitionBudget(
             Math.min(MAX_HISTORY_ENTRIES_PER_CALL, scope.limits().offsets()), "history entries");

@@ -197,7 +197,7 @@ public final class LagHandler {
       this.logs = lookups.reads();
       this.request = request;
       this.measurement = measurement;
-      budget = new PartitionBudget(scope.limits().partitions(), "partitions");
+      budget = PartitionBudget.forResults(scope);
     }
 
     /**

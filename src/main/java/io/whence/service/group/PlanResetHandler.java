@@ -19,6 +19,7 @@ import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.EventTimeFields;
 import io.whence.service.request.FieldPath;
+import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.ScanProtos;
@@ -119,6 +120,7 @@ public final class PlanResetHandler {
       ScanLimits limits,
       CallScope scope) {
     PlanAccess.authorizePlan(reset, source.name(), scope.access());
+    PartitionBudget.forResults(scope).add(reset.partitions().size(), FieldPath.of("topics"));
     return ResetRisks.check(reset, source, scope)
         .chain(
             groupWarnings ->

@@ -54,7 +54,7 @@ public final class HistogramHandler {
   }
 
   public static Uni<GetHistogramResponse> handle(GetHistogramRequest request, CallScope scope) {
-    PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
+    PartitionBudget budget = PartitionBudget.forResults(scope);
     budget.add(request.getPartitionsCount(), FieldPath.of("partitions"));
     HistogramRequests.validateTopicAndPartitions(request);
     HistogramRequests.validateEstimate(request);
@@ -95,6 +95,8 @@ public final class HistogramHandler {
     }
     List<TopicPartition> partitions = topic.select(request.getPartitionsList());
     TimeBuckets buckets = HistogramRequests.buckets(request, window, partitions.size());
+    // Each count exists in the histogram, the response and its serialized form.
+    scope.memory().reserve(3L * Long.BYTES * buckets.count() * partitions.size());
     HistogramHandler call = new HistogramHandler(request, scope, lookups, buckets);
     // Wait for every replica to reach its leader's log end, because a record that has not been
     // replicated yet could fall into any bucket.

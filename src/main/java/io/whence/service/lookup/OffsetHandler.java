@@ -40,6 +40,9 @@ import java.util.List;
  * "answer" is the result for one offset. Thread-safe.
  */
 public final class OffsetHandler {
+  /** The heap of one offset's key and result. */
+  private static final long OFFSET_BYTES = 300;
+
   private final PartitionResolver resolver;
 
   public OffsetHandler(PartitionResolver resolver) {
@@ -48,6 +51,11 @@ public final class OffsetHandler {
 
   public Uni<ResolveOffsetResponse> handle(ResolveOffsetRequest request, CallScope scope) {
     check(request, scope.limits());
+    scope
+        .memory()
+        .reserve(
+            OFFSET_BYTES
+                * request.getQueriesList().stream().mapToLong(OffsetQuery::getOffsetsCount).sum());
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     LookupOptions options =

@@ -63,6 +63,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
    */
   private static final long BYTES_PER_ROW = 256;
 
+  private static final long WORKSPACE_BYTES = 8 << 10;
+
   private enum Pass {
     /**
      * Anticipates which partitions will need a confirmation, so that the confirmation can be
@@ -94,6 +96,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private @Nullable PartitionLookups lookups;
   private boolean partitionListsRefreshed;
   private @Nullable Workspace workspace;
+  private long reservedBytes;
   private boolean mayUseLargeBuffers;
   private boolean onWorker;
 
@@ -151,6 +154,17 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   @Override
   public AdvanceStatus advance(TimeSlice slice) {
+    AdvanceStatus status = runPasses(slice);
+    // A lookup that ends within one time slice holds nothing while other calls run.
+    if (status != AdvanceStatus.DONE && workspace != null && reservedBytes == 0) {
+      long bytes = WORKSPACE_BYTES + queries.partitionCount() * BYTES_PER_ROW;
+      scope.memory().reserve(bytes);
+      reservedBytes = bytes;
+    }
+    return status;
+  }
+
+  private AdvanceStatus runPasses(TimeSlice slice) {
     AdvanceStatus step = workspace == null ? prepare(slice) : AdvanceStatus.DONE;
     if (step != AdvanceStatus.DONE) {
       return step;
@@ -487,6 +501,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   private void releaseWorkspace() {
+    if (reservedBytes > 0) {
+      scope.memory().release(reservedBytes);
+      reservedBytes = 0;
+    }
     if (workspace != null) {
       workspaces.release(workspace);
       workspace = null;

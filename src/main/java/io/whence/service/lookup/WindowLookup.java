@@ -89,7 +89,7 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
    * that has not been replicated yet could fall within a window.
    */
   Uni<EncodedMessage> run(List<WindowQuery> requests, List<TimeWindow> windows) {
-    PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
+    PartitionBudget budget = PartitionBudget.forResults(scope);
     for (int i = 0; i < requests.size(); i++) {
       WindowQuery request = requests.get(i);
       int count =

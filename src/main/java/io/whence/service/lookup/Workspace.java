@@ -1,13 +1,18 @@
 package io.whence.service.lookup;
 
 import io.whence.lookup.SnapshotTable;
+import io.whence.model.HeapShare;
 import io.whence.resolve.SearchBatch;
 import io.whence.service.request.ResultTally;
 
 /** Reusable buffers for timestamp lookups. Not thread-safe. */
 public final class Workspace {
-  private static final int MAX_POOLED_BYTES = 1 << 20;
-  private static final int MAX_POOLED_ROWS = 1 << 14;
+  /** A row's result and its encoded form. */
+  private static final int ROW_BYTES = 192;
+
+  private static final int MAX_POOLED_ROWS =
+      HeapShare.LOOKUP_BUFFERS.capacity(WorkspacePool.POOL_SIZE * ROW_BYTES, 1 << 14);
+  private static final int MAX_POOLED_BYTES = 64 * MAX_POOLED_ROWS;
 
   private final TimestampEncoder encoder = new TimestampEncoder();
   private final TimestampResults results = new TimestampResults();

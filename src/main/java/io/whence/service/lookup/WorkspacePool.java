@@ -1,5 +1,6 @@
 package io.whence.service.lookup;
 
+import io.whence.model.HeapShare;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
@@ -7,7 +8,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * timestamp lookups. Thread-safe.
  */
 public final class WorkspacePool {
-  private static final int POOL_SIZE = 16;
+  /** Small enough that each workspace can keep the buffers of a large lookup. */
+  static final int POOL_SIZE = Math.max(4, HeapShare.LOOKUP_BUFFERS.capacity(3 << 20, 16));
 
   private final AtomicReferenceArray<Workspace> pool = new AtomicReferenceArray<>(POOL_SIZE);
 

@@ -1,6 +1,7 @@
 package io.whence.service.routing;
 
 import io.whence.log.LogSnapshot;
+import io.whence.model.HeapShare;
 import io.whence.model.TopicPartition;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,11 @@ final class PinnedSnapshots {
    */
   private static final int PIN_DURATION_SECONDS = 30;
 
-  private static final int MAX_SNAPSHOTS = 200_000;
+  /** A snapshot shares its indexes with the log, so this counts only its own objects. */
+  private static final int SNAPSHOT_BYTES = 200;
+
+  private static final int MAX_SNAPSHOTS =
+      HeapShare.PINNED_SNAPSHOTS.capacity(SNAPSHOT_BYTES, 200_000);
 
   private final Map<Key, Map<TopicPartition, LogSnapshot>> pins = new ConcurrentHashMap<>();
   private final Semaphore capacity = new Semaphore(MAX_SNAPSHOTS);

@@ -5,6 +5,7 @@ import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
 import io.whence.auth.Resource;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -38,16 +39,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * thread. Thread-safe.
  */
 public final class ExportHandler {
-  /**
-   * The maximum number of concurrent exports: one per 128 MiB of heap, because each export buffers
-   * several fetches.
-   */
-  static final int MAX_EXPORTS =
-      (int) Math.max(2, Math.min(16, Runtime.getRuntime().maxMemory() >> 27));
+  /** The maximum number of concurrent exports. They use just over half of the calls' share. */
+  static final int MAX_EXPORTS = Math.max(2, HeapShare.CALLS.capacity(28 << 20, 16));
 
   private final Semaphore permits = new Semaphore(MAX_EXPORTS);
 
   public Multi<ExportRecordsResponse> export(ExportRecordsRequest request, CallScope scope) {
+    scope.memory().reserve(HeapShare.scanBytes());
     ExportResponses responses = prepare(request, scope);
     if (!permits.tryAcquire()) {
       scope.listener().onOverload(scope.rpc());

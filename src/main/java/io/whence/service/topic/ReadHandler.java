@@ -4,6 +4,7 @@ import io.smallrye.mutiny.Uni;
 import io.whence.auth.Resource;
 import io.whence.log.StoredRecord;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.ReadErrors;
@@ -54,7 +55,13 @@ public final class ReadHandler {
             log -> {
               LogBounds bounds = log.bounds(isolation);
               long offset = offset(request, partition, bounds);
-              ReadRange range = new ReadRange(partition, offset, maxRecords, maxBytes, isolation);
+              ReadRange range =
+                  new ReadRange(
+                      partition,
+                      offset,
+                      maxRecords,
+                      Math.min(maxBytes, HeapShare.scanBytes()),
+                      isolation);
               return TopicIdCheck.read(
                       source,
                       partition.topic(),

@@ -84,8 +84,7 @@ public final class TopicDescriptions {
         requestedPartitions.isEmpty()
             ? IntStream.range(0, topic.partitionCount()).boxed().toList()
             : requestedPartitions;
-    new PartitionBudget(scope.limits().partitions(), "partitions")
-        .add(partitions.size(), FieldPath.of("partitions"));
+    PartitionBudget.forResults(scope).add(partitions.size(), FieldPath.of("partitions"));
     Function<List<Integer>, Uni<DescribeTopicResponse>> localDescriber =
         numbers -> describeLocally(request, scope, source, topic, numbers);
     return scope.peers().cluster(source).isPresent()

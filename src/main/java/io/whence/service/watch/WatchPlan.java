@@ -153,7 +153,7 @@ record WatchPlan(
    */
   private static void requireWithinLimit(
       List<WatchQuery> queries, PartitionReads reads, CallScope scope) {
-    PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
+    PartitionBudget budget = PartitionBudget.forResults(scope);
     for (int i = 0; i < queries.size(); i++) {
       WatchQuery query = queries.get(i);
       budget.add(

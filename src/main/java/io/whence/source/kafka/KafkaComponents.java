@@ -15,6 +15,7 @@ import io.whence.log.file.Disk;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.segment.DelayedDeleter;
 import io.whence.log.segment.LogEnvironment;
+import io.whence.model.HeapShare;
 import io.whence.model.TopicId;
 import io.whence.source.DownloadPurpose;
 import io.whence.source.KafkaStatistics;
@@ -41,6 +42,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -286,10 +288,16 @@ final class KafkaComponents {
   }
 
   private ReplicaFetcher startFetcher(String suffix, DownloadPurpose purpose) {
+    // One fetcher backfills, and compaction checks use the last quarter.
+    long totalBytes =
+        options.client().containsKey(ConsumerConfig.FETCH_MAX_BYTES_CONFIG)
+            ? Long.MAX_VALUE
+            : HeapShare.REPLICA_FETCHES.bytes() * 3 / 4 / (options.lanes() + 1);
     return ReplicaFetcher.start(
         name + suffix,
         clients,
-        FetchLimits.fromClientSettings(options.client(), options.timing().request()),
+        FetchLimits.fromClientSettings(options.client(), options.timing().request())
+            .withTotalBytes(totalBytes),
         purpose == DownloadPurpose.FOLLOW ? fetchDemand::fetchIntervalMs : partitions -> 0,
         options.resources().threads(),
         downloads.countingListener(purpose, options.resources().events()));

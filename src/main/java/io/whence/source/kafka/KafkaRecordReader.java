@@ -5,6 +5,7 @@ import io.whence.log.RecordPage;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
@@ -19,8 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Serves the Read RPC from the start of a scan. Thread-safe. */
 final class KafkaRecordReader {
   /** The maximum number of concurrent reads, each of which holds a fetch and a page of records. */
-  static final int MAX_READERS =
-      (int) Math.max(1, Math.min(4, Runtime.getRuntime().maxMemory() >> 28));
+  static final int MAX_READERS = HeapShare.CALLS.capacity(48 << 20, 4);
 
   private final String source;
   private final Duration timeout;

@@ -121,7 +121,7 @@ final class RecordReads {
     }
     Optional<RecordScan> first = pageScan(log, range, cancellation, RangeFetcher::failFast);
     try {
-      return Uni.createFrom().item(read(first, range, cancellation));
+      return Uni.createFrom().item(read(first, range, wait));
     } catch (WhenceException e) {
       if (e.reason() != ErrorReason.LEADER_UNAVAILABLE
           || first.filter(scan -> ranOutOfTimeUnderQuota(scan, cancellation)).isPresent()) {
@@ -143,15 +143,17 @@ final class RecordReads {
     return LeaderBounds.query(admin, topic, List.of(number), retries, wait)
         .map(logs -> logs.snapshot(number)) // Throws if the partition is still unavailable.
         .map(unused -> pageScan(log, range, wait.cancellation(), fetcher -> {}))
-        .map(scan -> read(scan, range, wait.cancellation()));
+        .map(scan -> read(scan, range, wait));
   }
 
-  private List<StoredRecord> read(
-      Optional<RecordScan> scan, ReadRange range, Cancellation cancellation) {
+  private List<StoredRecord> read(Optional<RecordScan> scan, ReadRange range, BrokerWait wait) {
+    Cancellation cancellation = wait.cancellation();
     KafkaPartition partition = requirePartition(range.partition());
     try (KafkaWait unused = KafkaWait.begin()) {
       List<StoredRecord> records =
           scan.map(page -> reader.read(page, range, cancellation)).orElse(List.of());
+      // The response copies the records.
+      wait.memory().reserve(2 * records.stream().mapToLong(StoredRecord::heapBytes).sum());
       requireSameTopics(List.of(partition), cancellation);
       return records;
     }

@@ -1,7 +1,7 @@
 package io.whence.source.kafka;
 
 import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import io.whence.model.HeapShare;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.source.SilenceCheck;
@@ -28,11 +28,10 @@ final class SilenceSurvey {
   private static final int MAX_LOOKUPS = 5_000;
 
   private static final int LOOKUPS_PER_PARTITION = 4;
-  private static final int MAX_CACHED_COUNTS = 50_000;
 
   private final KafkaAdmin admin;
   private final Cache<Slice, Long> counts =
-      CacheBuilder.newBuilder().maximumSize(MAX_CACHED_COUNTS).build();
+      HeapShare.ESTIMATES.cache(4, (slice, count) -> 120).build();
 
   /** A non-empty partition. */
   record Log(TopicPartition partition, long startOffset, long endOffset, long maxTimestampMs) {}

@@ -12,6 +12,7 @@ import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import io.whence.testkit.ManualClock;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class RequestIdCacheTest {
@@ -242,5 +245,62 @@ class RequestIdCacheTest {
     assertThatThrownBy(work::run)
         .isInstanceOfSatisfying(
             WhenceException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  private static CommitReply commit(RequestIdCache cache, int id, List<CommitResult> results) {
+    return cache.commit(
+        named(REQUEST, "r" + id),
+        Cancellation.NONE,
+        (request, waiting) -> CompletableFuture.completedFuture(results));
+  }
+
+  /** The serial collector reports a 128 MiB heap as 123 MiB. */
+  private RequestIdCache sidecarCache() {
+    return new RequestIdCache(
+        new KafkaGroupOptions.RequestCacheLimits(
+            Duration.ofMinutes(15),
+            1_000_000,
+            Duration.ofMinutes(1),
+            HeapShare.REQUEST_IDS.bytes(123 << 20)),
+        clock);
+  }
+
+  private static List<CommitResult> wideResults(int partitions) {
+    return LongStream.range(0, partitions)
+        .mapToObj(
+            p ->
+                new CommitResult(
+                    CommitOutcome.COMMITTED, (1L << 40) + p, (1L << 40) + 5_000 * p, null))
+        .toList();
+  }
+
+  @Test
+  void sixtyCommitsASecondOnASidecar_shortenTheWindowButKeepAMinute() {
+    RequestIdCache cache = sidecarCache();
+    List<CommitResult> results = wideResults(63);
+    assertThat(cache.window()).isEqualTo(Duration.ofMinutes(15));
+    for (int second = 0; second < 1_200; second++) {
+      for (int i = 0; i < 60; i++) {
+        assertThat(commit(cache, 60 * second + i, results).replayed()).isFalse();
+      }
+      assertThat(commit(cache, 60 * Math.max(0, second - 59), RESULTS).results())
+          .isEqualTo(results);
+      clock.advance(1_000);
+    }
+    assertThat(cache.window()).isBetween(Duration.ofMinutes(1), Duration.ofMinutes(2));
+  }
+
+  @Test
+  void burstThatFillsTheShare_rejectsNewIdsUntilTheOldestIsAMinuteOld() {
+    RequestIdCache cache = sidecarCache();
+    List<CommitResult> results = wideResults(250);
+    assertReason(
+        () -> IntStream.range(0, 10_000).forEach(id -> commit(cache, id, results)),
+        ErrorReason.OVERLOADED);
+    assertThat(commit(cache, 0, RESULTS).results()).isEqualTo(results);
+
+    clock.advance(60_000);
+
+    assertThat(commit(cache, 10_000, RESULTS).results()).isEqualTo(RESULTS);
   }
 }

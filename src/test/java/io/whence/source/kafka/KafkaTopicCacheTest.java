@@ -68,14 +68,15 @@ class KafkaTopicCacheTest {
         Map.of("orders", new KafkaAdmin.Topic(ORDERS, 3), "other", new KafkaAdmin.Topic(OTHER, 1));
 
     topics.update(listing, () -> false);
-    assertThat(topics.all()).containsOnlyKeys("other");
+    assertThat(topics.all().get("other").isIndexed()).isTrue();
+    assertThat(topics.all().get("orders").isIndexed()).isFalse();
     assertThat(topics.failures().get("orders"))
         .hasMessageContainingAll("open the local replica", "orders", "disk full");
 
     canOpen = true;
     topics.update(listing, () -> false);
     assertThat(topics.failures()).isEmpty();
-    assertThat(topics.all().get("orders").count()).isEqualTo(3);
+    assertThat(topics.all().get("orders").partitions()).hasSize(3);
     topics.close(Thread::new);
   }
 
@@ -131,13 +132,15 @@ class KafkaTopicCacheTest {
     canOpen = false;
 
     topics.update(Map.of("orders", new KafkaAdmin.Topic(OTHER, 2)), () -> false);
-    assertThat(topics.all()).isEmpty();
+    assertThat(topics.all().get("orders").id()).isEqualTo(OTHER);
+    assertThat(topics.partitions()).isEmpty();
     assertThat(topics.failures().get("orders")).hasMessageContaining("disk full");
     assertThat(directory.resolve(ORDERS.toString())).doesNotExist();
 
     canOpen = true;
     topics.update(Map.of("orders", new KafkaAdmin.Topic(OTHER, 2)), () -> false);
     assertThat(topics.all().get("orders").id()).isEqualTo(OTHER);
+    assertThat(topics.partitions()).hasSize(2);
     topics.close(Thread::new);
   }
 

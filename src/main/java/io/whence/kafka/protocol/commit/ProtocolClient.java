@@ -1,7 +1,6 @@
 package io.whence.kafka.protocol.commit;
 
 import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.Deadline;
@@ -9,6 +8,7 @@ import io.whence.kafka.KafkaFault;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.Connector;
 import io.whence.kafka.client.NetworkLoop;
+import io.whence.model.HeapShare;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -34,7 +34,6 @@ import org.apache.kafka.common.requests.AbstractResponse;
  * own <i>session</i> (a set of broker connections) from a pool. Thread-safe.
  */
 public final class ProtocolClient implements AutoCloseable {
-  private static final int MAX_ROUTES = 40_000;
 
   /**
    * Sessions are closed after this idle time, to release the extra connections opened during a
@@ -49,12 +48,10 @@ public final class ProtocolClient implements AutoCloseable {
   private final Connector connector;
   private final int transactionTimeoutMs;
   private final Duration attemptTimeout;
-  private final Cache<Route, Endpoint> routes =
-      CacheBuilder.newBuilder().maximumSize(MAX_ROUTES).build();
+  private final Cache<Route, Endpoint> routes = newRouteCache();
 
   /** Like {@link #routes}, but keeps a broker after a failed request. */
-  private final Cache<Route, Endpoint> lastRoutes =
-      CacheBuilder.newBuilder().maximumSize(MAX_ROUTES).build();
+  private final Cache<Route, Endpoint> lastRoutes = newRouteCache();
 
   /** The idle sessions, most recently used first. */
   @GuardedBy("this")
@@ -246,5 +243,11 @@ public final class ProtocolClient implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     closeIdle();
+  }
+
+  private static Cache<Route, Endpoint> newRouteCache() {
+    return HeapShare.GROUP_ROUTES
+        .<Route, Endpoint>cache(3, (route, broker) -> 200 + route.name().length())
+        .build();
   }
 }

@@ -265,7 +265,9 @@ final class BrokerFetchSession {
       Map<TopicPartition, RequestedPartition> requestedPartitions,
       int waitMs,
       long nowMs) {
-    int maxBytes = FetchPacer.maxBytes(requestedPartitions.values(), budget.maxBytes());
+    int shareBytes = context.limits().maxResponseBytes(client.metadata().fetch().nodes().size());
+    int maxBytes =
+        FetchPacer.maxBytes(requestedPartitions.values(), Math.min(shareBytes, budget.maxBytes()));
     FetchRequest.Builder request =
         handler
             .request(requestedPartitions, context.limits().partitionMaxBytes(), waitMs)

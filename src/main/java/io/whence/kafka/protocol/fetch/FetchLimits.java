@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param maxWait how long a broker may wait for new records
  * @param pause the minimum delay between a small response (less than 64 KiB) and the next Fetch
  * @param timeout how long to wait for a response beyond {@code maxWait}
+ * @param totalBytes the memory for the responses of all brokers
  */
 public record FetchLimits(
     int maxBytes,
@@ -23,7 +24,8 @@ public record FetchLimits(
     Duration maxWait,
     Duration pause,
     Duration timeout,
-    FetchBackoff backoff) {
+    FetchBackoff backoff,
+    long totalBytes) {
 
   /** The default limits, suitable for a fetcher with up to a thousand partitions. */
   public static final FetchLimits DEFAULT =
@@ -54,6 +56,28 @@ public record FetchLimits(
       throw new IllegalArgumentException(
           "invalid fetch timing: wait " + maxWait + ", pause " + pause + ", timeout " + timeout);
     }
+  }
+
+  public FetchLimits(
+      int maxBytes,
+      int partitionMaxBytes,
+      Duration maxWait,
+      Duration pause,
+      Duration timeout,
+      FetchBackoff backoff) {
+    this(maxBytes, partitionMaxBytes, maxWait, pause, timeout, backoff, Long.MAX_VALUE);
+  }
+
+  public FetchLimits withTotalBytes(long bytes) {
+    return new FetchLimits(maxBytes, partitionMaxBytes, maxWait, pause, timeout, backoff, bytes);
+  }
+
+  /** Returns one response's part of {@link #totalBytes}, but enough to cause no pause. */
+  int maxResponseBytes(int brokerCount) {
+    return (int)
+        Math.min(
+            maxBytes,
+            Math.max(2L * SMALL_RESPONSE_BYTES, totalBytes / 2 / Math.max(1, brokerCount)));
   }
 
   /**

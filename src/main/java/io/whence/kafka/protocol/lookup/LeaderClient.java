@@ -7,6 +7,8 @@ import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.NetworkLoop;
+import io.whence.model.ByteBudget;
+import io.whence.model.HeapShare;
 import io.whence.remote.Brokers;
 import io.whence.remote.FetchedBatches;
 import java.time.Duration;
@@ -14,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.Node;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * would delay the lookups. Thread-safe.
  */
 public final class LeaderClient implements Brokers, AutoCloseable {
-  private static final int MAX_BYTES_IN_FLIGHT = 64 << 20;
 
   private final Limits limits;
   private final RetryPolicy policy;
@@ -63,7 +63,7 @@ public final class LeaderClient implements Brokers, AutoCloseable {
             requestTimeout,
             RetryPolicy.MAX_THROTTLED_WAIT,
             scanBytes,
-            new Semaphore(MAX_BYTES_IN_FLIGHT));
+            new ByteBudget(HeapShare.LOOKUP_FETCHES.bytes()));
     loop =
         new NetworkLoop<>(
             clients.connector(clientIdSuffix, requestTimeout),

@@ -10,6 +10,7 @@ import io.whence.kafka.client.LeaderMetadata;
 import io.whence.kafka.protocol.read.RangeCursor.End;
 import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.IsolationLevel;
 import io.whence.model.ReadErrors;
 import io.whence.model.TopicPartition;
@@ -118,6 +119,8 @@ public final class RangeFetcher implements AutoCloseable {
         Map.of(
             ConsumerConfig.FETCH_MAX_BYTES_CONFIG,
             4 << 20,
+            ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG,
+            HeapShare.scanBytes() / 2 / MAX_ACTIVE_RANGES,
             ConsumerConfig.RECEIVE_BUFFER_CONFIG,
             -1);
     Map<String, Object> settings =

@@ -4,6 +4,7 @@ import io.whence.kafka.Bandwidth;
 import io.whence.kafka.KafkaFailureText;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
@@ -34,7 +35,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  */
 public final class CompactionFetcher {
   private static final int PARTITION_FETCH_BYTES = 1 << 20;
-  private static final int BATCH_FETCH_BYTES = 16 << 20;
+  private static final long BATCH_FETCH_BYTES =
+      Math.max(PARTITION_FETCH_BYTES, Math.min(16 << 20, HeapShare.REPLICA_FETCHES.bytes() / 4));
 
   /**
    * The maximum number of partitions that are prefetched together. Prefetched partitions are
