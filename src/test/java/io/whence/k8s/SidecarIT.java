@@ -44,13 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SidecarIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  private final Manifests manifests =
-      Manifests.parse(Kustomize.render(Path.of("k8s/overlays/sidecar")));
-  private final Container sidecar =
-      manifests.only(Deployment.class).getSpec().getTemplate().getSpec().getInitContainers().get(0);
-  private final Map<String, String> environment = manifests.settings(sidecar);
-  private final int grpcPort = FreePorts.next();
-  private final int httpPort = FreePorts.next();
+  private final Manifests manifests = SidecarProcess.overlay();
+private final Container sidecar = SidecarProcess.container(manifests);
 
   @TempDir private Path directory;
 
@@ -58,7 +53,7 @@ class SidecarIT {
   void container_isNativeSidecarThatDoesNotAffectReadiness() {
     assertThat(sidecar.getRestartPolicy()).isEqualTo("Always");
     assertThat(sidecar.getReadinessProbe()).isNull();
-    assertThat(ServerSettings.of(environment).kafka()).containsOnlyKeys("prod");
+    assertThat(ServerSettings.of(manifests.settings(sidecar)).kafka()).containsOnlyKeys("prod");
   }
 
   @Test
@@ -77,32 +72,27 @@ class SidecarIT {
   @EnabledOnOs(OS.LINUX)
   void renderedSettings_serveNamedTopicsOnLoopbackOnceKafkaResponds() throws Exception {
     try (KafkaBroker broker = SharedBroker.borrow();
-        SlowLink link = new SlowLink()) {
+        SlowLink link = new SlowLink(); SidecarProcess pod = new SidecarProcess(manifests, directory)) {
       createTopics(broker);
       link.cut();
       link.forwardTo(URI.create("kafka://" + broker.bootstrapServers()).getPort());
-      configure("127.0.0.1:" + link.port());
-      Process server = launch();
-      try {
-        awaitSuccess(sidecar.getLivenessProbe(), server);
-        assertThatThrownBy(() -> run(sidecar.getStartupProbe())).hasMessageContaining("DOWN");
+      Process server = pod.start("127.0.0.1:" + link.port());
+        pod.awaitSuccess(sidecar.getLivenessProbe());
+        assertThatThrownBy(() -> pod.run(sidecar.getStartupProbe())).hasMessageContaining("DOWN");
         link.restore();
-        awaitSuccess(sidecar.getStartupProbe(), server);
+        pod.awaitSuccess(sidecar.getStartupProbe());
 
-        assertGrpcCalls();
-        assertThat(topicsOverHttp()).contains("orders", "payments").doesNotContain("orders-dlq");
+        assertGrpcCalls(pod.grpcPort);
+        assertThat(topicsOverHttp(pod.httpPort)).contains("orders", "payments").doesNotContain("orders-dlq");
         assertThat(listeners(server))
-            .containsExactlyInAnyOrder(loopback(grpcPort), loopback(httpPort));
-        Quantity limit = sidecar.getResources().getLimits().get("memory");
-        assertThat(peakBytes(server)).isLessThan(Quantity.getAmountInBytes(limit).longValue());
+            .containsExactlyInAnyOrder(loopback(pod.grpcPort), loopback(pod.httpPort));
+        assertThat(pod.peakResidentBytes()).isLessThan(pod.memoryLimitBytes());
 
         server.destroy();
         await().until(() -> !server.isAlive());
         assertThat(server.exitValue()).isZero();
-        assertThatThrownBy(() -> run(sidecar.getLivenessProbe())).hasMessageContaining("refused");
-      } finally {
-        server.destroyForcibly().waitFor();
-      }
+        assertThatThrownBy(() -> pod.run(sidecar.getLivenessProbe())).hasMessageContaining("refused");
+      
     }
   }
 
@@ -120,54 +110,17 @@ class SidecarIT {
     }
   }
 
-  private void configure(String bootstrap) throws IOException {
-    sidecar.getEnv().forEach(variable -> environment.put(variable.getName(), variable.getValue()));
-    environment.replaceAll((name, value) -> value.startsWith("/") ? directory + value : value);
-    environment.replace("WHENCE_KAFKA_PROD_BOOTSTRAP", bootstrap);
-    environment.replace("WHENCE_GRPC_PORT", String.valueOf(grpcPort));
-    environment.replace("WHENCE_HTTP_PORT", String.valueOf(httpPort));
-    environment.put("PATH", System.getProperty("java.home") + "/bin:/usr/bin:/bin");
-    for (VolumeMount mount : sidecar.getVolumeMounts()) {
-      Files.createDirectories(Path.of(directory + mount.getMountPath()));
-    }
-    Files.createFile(directory.resolve("etc/whence/kafka/client.properties"));
-  }
 
-  private Process launch() throws IOException {
-    Path app = Path.of("target/quarkus-app").toAbsolutePath();
-    List<String> command = new ArrayList<>(sidecar.getCommand());
-    command.replaceAll(argument -> argument.replace("/app/", app + "/"));
-    if (Runtime.version().feature() < 23) {
-      command.remove("--sun-misc-unsafe-memory-access=allow");
-    }
-    return new ProcessBuilder(withEnvironment(command))
-        .directory(directory.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(directory.resolve("server.log").toFile())
-        .start();
-  }
 
-  private void awaitSuccess(Probe probe, Process server) {
-    Path log = directory.resolve("server.log");
-    await()
-        .atMost(LIMIT)
-        .failFast(() -> assertThat(server.isAlive()).as(Files.readString(log)).isTrue())
-        .ignoreException(IllegalStateException.class)
-        .untilAsserted(() -> run(probe));
-  }
 
-  private void run(Probe probe) {
-    Command.run(withEnvironment(probe.getExec().getCommand()), directory, LIMIT);
-  }
 
-  private List<String> withEnvironment(List<String> command) {
-    List<String> all = new ArrayList<>(List.of("env", "-i"));
-    environment.forEach((name, value) -> all.add(name + "=" + value));
-    all.addAll(command);
-    return all;
-  }
 
-  private void assertGrpcCalls() {
+
+
+
+
+
+  private static void assertGrpcCalls(int grpcPort) {
     String lookup = "queries {topic: 'orders' position {at_or_after {ago {seconds: 3600}}}}";
     String commit = "group: 'billing' entries {topic: 'orders' next_offset: 1}";
     ManagedChannel channel =
@@ -183,7 +136,7 @@ class SidecarIT {
     }
   }
 
-  private String topicsOverHttp() {
+  private String topicsOverHttp(int httpPort) {
     String url = "http://127.0.0.1:" + httpPort + "/whence.v1.LogService/ListTopics";
     return Command.run(
         List.of("curl", "-fsS", "--noproxy", "*", "-HContent-Type: application/json", "-d{}", url),
@@ -209,8 +162,5 @@ class SidecarIT {
     return "0100007F:%04X".formatted(port);
   }
 
-  private static long peakBytes(Process server) throws IOException {
-    String status = Files.readString(Path.of("/proc/" + server.pid() + "/status"));
-    return 1024 * Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+).*", "$1"));
-  }
+
 }
