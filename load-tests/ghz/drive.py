@@ -71,8 +71,10 @@ class Ghz:
             config["total"] = shape["calls"]
         else:
             config["duration"] = f"{shape['seconds']}s"
-        if "rate" in shape:
+        if shape.get("rate"):
             config["rps"] = shape["rate"]
+            # Callers that wait for their responses send nothing during a stall, which hides it from the percentiles.
+            config["async"] = not shape.get("closed_loop")
         file = self.scratch / f"ghz-{self.count}.json"
         file.write_text(json.dumps(config))
         process = subprocess.Popen([self.program, "--config", file], stdout=subprocess.PIPE, stderr=subprocess.PIPE)
@@ -210,7 +212,8 @@ class Scenario:
             self.expect(not within.failed(), f"{callers} callers: calls failed: {within.failed()}")
             self.capacity = max(self.capacity, within.rate)
         rate = round(self.shape["times_capacity"] * self.capacity)
-        self.whence.append(ghz.run(server.port, RESOLVE, self.request, dict(self.shape, rate=rate)))
+        # Only throughput is judged, and above capacity an open loop would pile up calls in ghz.
+        self.whence.append(ghz.run(server.port, RESOLVE, self.request, dict(self.shape, rate=rate, closed_loop=True)))
         self.storm = ghz.run(server.port, RESOLVE, self.request, self.shape)
 
     def judge_overload(self):

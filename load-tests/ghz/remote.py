@@ -27,6 +27,10 @@ UNIT_MS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
 MAX_LATENCIES = 1_000_000
 MIN_SHARE_OF_RATE = 0.9
 INTERRUPTED = 130
+UNINDEXED_HINT = (
+    "-- lookups outside the index download from Kafka; "
+    "pass --last SPAN to stay within the indexed period, or see 'whence index start'"
+)
 HEADING = (
     "| scenario | calls | calls/s | p50 ms | p99 ms | sampled | served by | result |\n"
     "| --- | --: | --: | --: | --: | --: | --- | --- |"
@@ -210,8 +214,11 @@ def plan(topic: Topic, options: argparse.Namespace) -> list[Workload]:
         workloads.append(topic.commits(options.scratch_group))
     length = datetime.timedelta(seconds=len(times) // 1000)
     print(f"-- {topic.name}: {len(partitions)} partitions, times {times[0]} to {times[-1]} ({length})", file=sys.stderr)
-    if "broker" in workloads[0].check(topic.endpoint.call(workloads[0].method, workloads[0].requests[0])):
-        print("-- lookups outside the index download from Kafka; see 'whence index start'", file=sys.stderr)
+    # An index covers the newest times, so the oldest one shows whether it covers them all.
+    if "broker" in topic.origins(times[0]):
+        print(UNINDEXED_HINT, file=sys.stderr)
+    if options.max_p99 and not options.rate:
+        print("-- without --rate, callers pause while the server stalls, so --max-p99 can miss it", file=sys.stderr)
     return workloads
 
 

@@ -1,18 +1,23 @@
 """Runs load-tests/ghz/run against the packaged server, with mutual TLS and a policy."""
 
+import argparse
+import contextlib
 import hashlib
+import io
 import json
 import os
 import pathlib
+import signal
 import subprocess
 import tempfile
 import time
 import unittest
 from unittest import mock
 
+import remote
 import wire
 import workload
-from drive import COMMIT, CREATE_TOPIC, HERE
+from drive import COMMIT, CREATE_TOPIC, HERE, Result
 from endpoint import Endpoint, Failure
 from server import Server
 
@@ -84,6 +89,10 @@ class RemoteTest(unittest.TestCase):
         self.assertNotIn(token(""), output)
         return output
 
+    def await_answers(self, process: subprocess.Popen[str], total: float) -> None:
+        while process.poll() is None and self.server.metric("whence_answers_total") < total:
+            time.sleep(0.1)
+
     def writes(self) -> float:
         return self.server.metric("whence_commits_total") + self.server.metric("whence_appends_total")
 
@@ -119,8 +128,7 @@ class RemoteTest(unittest.TestCase):
         self.create("orders-deleted")
         before = self.server.metric("whence_answers_total")
         process = self.start("--topic=orders-deleted", "--duration=5m")
-        while process.poll() is None and self.server.metric("whence_answers_total") < before + 100:
-            time.sleep(0.1)
+        self.await_answers(process, before + 100)
         self.owner.call("whence.v1.LogService/DeleteTopic", wire.message([(2, "orders-deleted")]))
         process.terminate()
         self.assertNotIn("calls ended with", self.finish(process, 1, "samples had errors, such as: partition failed"))
@@ -138,9 +146,40 @@ class RemoteTest(unittest.TestCase):
         with mock.patch.object(workload.Topic, "resolve", side_effect=responses):
             self.assertEqual(topic.discover(None), ([0, 1, 2, 3], range(FIRST_MS, FIRST_MS + 100)))
 
-    def test_missed_thresholds_fail(self) -> None:
-        process = self.start("--partitions-per-call=4", "--concurrency=200", "--max-p99=1ms", "--rate=10000000")
-        self.finish(process, 1, "exceeds 1 ms; reached less than 90% of --rate")
+    def test_stalled_server_exceeds_p99(self) -> None:
+        before = self.server.metric("whence_answers_total")
+        process = self.start("--partitions-per-call=1", "--rate=200", "--max-p99=500ms", "--duration=5m")
+        self.await_answers(process, before + 100)
+        self.server.process.send_signal(signal.SIGSTOP)
+        try:
+            time.sleep(1.5)
+        finally:
+            self.server.process.send_signal(signal.SIGCONT)
+        self.await_answers(process, before + 500)
+        process.terminate()
+        self.finish(process, 1, "the p99 of a round exceeds 500 ms")
+
+    def test_missed_rate_fails(self) -> None:
+        lookups = workload.Topic(self.owner, "", "orders").lookups([0], range(1), 1)
+        measurement = remote.Measurement(lookups, self.owner, argparse.Namespace(rate=100, max_p99=None))
+        for rate, failures in ((90, []), (89, ["reached less than 90% of --rate"])):
+            measurement.rounds = [Result({"statusCodeDistribution": {"OK": rate}, "rps": rate})]
+            self.assertEqual(list(measurement.failures()), failures)
+
+    def test_partial_index_suggests_last_and_p99_suggests_rate(self) -> None:
+        def origins(time_ms: int) -> list[str]:
+            return ["memory", "broker" if time_ms < TIMES[1] else "memory"]
+
+        def hints(rate: int) -> str:
+            options = argparse.Namespace(last=None, partitions_per_call=[1], scratch_group=None, max_p99=1, rate=rate)
+            with contextlib.redirect_stderr(io.StringIO()) as output:
+                remote.plan(workload.Topic(self.owner, "", "orders"), options)
+            return output.getvalue()
+
+        self.assertNotRegex(hints(100), "--last|--rate")
+        self.assertIn("without --rate", hints(0))
+        with mock.patch.object(workload.Topic, "origins", side_effect=origins):
+            self.assertIn("pass --last", hints(100))
 
     def test_wrong_setting_prints_one_line(self) -> None:
         self.owner.call(CREATE_TOPIC, wire.create_topic("orders-empty", 1, {}))

@@ -54,7 +54,7 @@ def answers(response: bytes, count: int | None = None) -> list[Fields]:
     return results(query, 6, 12, "partition", count)
 
 
-def check_lookup(response: bytes, count: int) -> list[str]:
+def check_lookup(response: bytes, count: int | None = None) -> list[str]:
     return [ORIGINS.get(number(answer, 10), "other") for answer in answers(response, count)]
 
 
@@ -90,6 +90,10 @@ class Topic(NamedTuple):
 
     def resolve(self, position: object) -> bytes:
         return self.endpoint.call(RESOLVE, self.request(position, []))
+
+    def origins(self, time_ms: int) -> list[str]:
+        """Returns what serves a lookup of this time in each partition."""
+        return check_lookup(self.resolve((1, [(1, time_ms)])))
 
     def discover(self, last_ms: int | None) -> tuple[list[int], range]:
         """Returns the partitions and the time range of their records, which excludes the future if possible."""

@@ -46,6 +46,6 @@ test("each scenario wants answers, and no failure", () => {
     assert.match(least, /^count>=[1-9]/, name);
   }
   assert.deepEqual(options("soak", false).thresholds.whence_answered, ["count>=513000"]);
-  assert.ok("dropped_iterations{scenario:soak}" in options("soak", false).thresholds);
+  assert.deepEqual(options("soak", false).thresholds["dropped_iterations{scenario:soak}"], ["count<=5400"]);
   assert.deepEqual(options("cold-start", true).thresholds.whence_answered, ["count>=50"]);
 });

@@ -82,11 +82,14 @@ export function options(name: Name, quick: boolean): Options {
       // A run without load, or without the load that was asked for, has shown nothing.
       whence_answered: [`count>=${leastAnswers(shape, quick)}`],
       ...(shape.mayRefuse === true ? { whence_refused: ["count>0"] } : {}),
-      ...(shape.rate === undefined
-        ? {}
-        : { [`dropped_iterations{scenario:${name}}`]: [`count<=${asked(shape, quick) - leastAnswers(shape, quick)}`] }),
+      ...(shape.rate === undefined ? {} : droppedLimit(name, asked(shape, quick))),
     },
   };
+}
+
+/** k6 drops calls while all callers wait for a stalled server. They have no latency, so a p99 tolerates only 1%. */
+export function droppedLimit(scenario: string, plannedCalls: number): Record<string, string[]> {
+  return { [`dropped_iterations{scenario:${scenario}}`]: [`count<=${Math.floor(plannedCalls / 100)}`] };
 }
 
 /** Calls at a fixed rate, which k6 drops where callers are all busy. */

@@ -77,6 +77,7 @@ test("the rate and p99 become thresholds", () => {
     whence_failed: ["count==0"],
     "grpc_req_duration{scenario:lookup}": ["p(99)<=20"],
     "whence_answered{scenario:lookup}": ["count>=5400"],
+    "dropped_iterations{scenario:lookup}": ["count<=60"],
   });
   assert.throws(() => options({ DURATION: "20" }), /unit/);
 });

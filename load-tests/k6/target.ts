@@ -1,5 +1,6 @@
 // The settings, requests and response checks of remote.ts. It imports only types from k6, so that Node can test it.
 import type { Options } from "k6/options";
+import { droppedLimit } from "./scenarios.ts";
 
 type Environment = Record<string, string | undefined>;
 
@@ -98,6 +99,7 @@ export function options(env: Environment): Options {
     // k6 reports a sub-metric only if it has a threshold.
     thresholds[`grpc_req_duration{scenario:${exec}}`] = [p99 === undefined ? "p(99)>=0" : `p(99)<=${p99}`];
     thresholds[`whence_answered{scenario:${exec}}`] = [`count>=${minCalls}`];
+    if (rate && p99 !== undefined) Object.assign(thresholds, droppedLimit(exec, (rate * durationMs) / 1000));
   });
   return { scenarios, thresholds, summaryTrendStats: ["count", "med", "p(99)", "max"] };
 }
