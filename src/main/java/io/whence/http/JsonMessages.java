@@ -9,8 +9,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.vertx.core.json.Json;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.io.IOException;
@@ -47,9 +50,14 @@ final class JsonMessages {
       JsonFormat.printer().alwaysPrintFieldsWithNoPresence().omittingInsignificantWhitespace();
 
   private final JsonParser parser;
+
+  /** Whether each value is also converted, which is slow, to find one that was rejected. */
+  private final boolean explaining;
+
   private int valueCount;
 
-  private JsonMessages(JsonParser parser) {
+  private JsonMessages(JsonParser parser, boolean explaining) {
+    this.explaining = explaining;
     this.parser = parser;
   }
 
@@ -63,17 +71,27 @@ final class JsonMessages {
 
   static Message parse(byte[] body, Message prototype) {
     String json = decode(body);
+    check(json, prototype, false);
+    try {
+      Message.Builder builder = prototype.newBuilderForType();
+      JsonFormat.parser().merge(json, builder);
+      return builder.build();
+    } catch (InvalidProtocolBufferException | IllegalArgumentException | IllegalStateException e) {
+      // JsonFormat names neither the field nor the form that it expects.
+      check(json, prototype, true);
+      throw invalid(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void check(String json, Message prototype, boolean explaining) {
     try (JsonParser parser = STRICT_JSON_FACTORY.createParser(json)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw invalid("expected a JSON object; send {} for an empty request");
       }
-      new JsonMessages(parser).checkObject(prototype.getDescriptorForType(), 1);
+      new JsonMessages(parser, explaining).checkObject(prototype.getDescriptorForType(), 1);
       if (parser.nextToken() != null) {
         throw invalid("unexpected text after the JSON object");
       }
-      Message.Builder builder = prototype.newBuilderForType();
-      JsonFormat.parser().merge(json, builder);
-      return builder.build();
     } catch (JsonProcessingException e) {
       throw invalid(e.getOriginalMessage());
     } catch (IOException | IllegalArgumentException | IllegalStateException e) {
@@ -114,23 +132,64 @@ final class JsonMessages {
       while (parser.nextToken() != JsonToken.END_ARRAY) {
         checkValue(field, depth + 1);
       }
-    } else if (token == JsonToken.START_OBJECT && field.getType() == FieldDescriptor.Type.MESSAGE) {
+    } else if (token == JsonToken.START_OBJECT && (needsObject(field) || field.isMapField())) {
       checkObject(field.getMessageType(), depth + 1);
     } else if (token != JsonToken.VALUE_NULL && needsObject(field)) {
       throw invalid(field.getJsonName() + " needs an object" + validFields(field.getMessageType()));
     } else if (token.isStructStart() || !isValidScalar(field)) {
-      throw invalid(
-          field.getJsonName()
-              + " is not a valid "
-              + field.getType().name().toLowerCase(Locale.ROOT));
+      throw invalid(field.getJsonName() + " is not a valid " + expectedForm(field));
     }
   }
 
   private boolean isValidScalar(FieldDescriptor field) throws IOException {
     return switch (field.getType()) {
-      case STRING -> UTF_8.newEncoder().canEncode(parser.getText());
-      case BYTES -> true;
-      default -> parser.getTextLength() <= MAX_NUMBER_LENGTH;
+          case STRING -> UTF_8.newEncoder().canEncode(parser.getText());
+          case BYTES -> true;
+          default -> parser.getTextLength() <= MAX_NUMBER_LENGTH;
+        }
+        && (!explaining || isAcceptedAlone(field));
+  }
+
+  /** Returns whether {@link JsonFormat} accepts the current value in an otherwise empty message. */
+  private boolean isAcceptedAlone(FieldDescriptor field) throws IOException {
+    String value =
+        parser.currentToken() == JsonToken.VALUE_STRING
+            ? Json.encode(parser.getText())
+            : parser.getText();
+    String json = parser.getParsingContext().inArray() ? "{\"%s\":[%s]}" : "{\"%s\":%s}";
+    try {
+      JsonFormat.parser()
+          .merge(
+              json.formatted(field.getName(), value),
+              DynamicMessage.newBuilder(field.getContainingType()));
+      return true;
+    } catch (InvalidProtocolBufferException e) {
+      return false;
+    }
+  }
+
+  private String expectedForm(FieldDescriptor field) {
+    if (field.isMapField()) {
+      return "map; use an object";
+    }
+    if (field.isRepeated()
+        && parser.currentToken().isScalarValue()
+        && !parser.getParsingContext().inArray()) {
+      return "list; put its values in [ ]";
+    }
+    String type = field.getType().name().toLowerCase(Locale.ROOT);
+    return switch (field.getJavaType()) {
+      case INT, LONG -> type + "; use a whole number within its range";
+      case BOOLEAN -> type + "; use true or false";
+      case BYTE_STRING -> "byte string; use base64";
+      case ENUM -> type + "; use one of " + field.getEnumType().getValues();
+      case MESSAGE ->
+          switch (field.getMessageType().getName()) {
+            case "Duration" -> "duration; use a string of seconds, such as \"3600s\" for one hour";
+            case "Timestamp" -> "timestamp; use a string such as \"2024-03-09T14:00:00Z\"";
+            default -> type;
+          };
+      default -> type;
     };
   }
 

@@ -8,9 +8,11 @@ import com.google.protobuf.Message;
 import io.whence.model.WhenceException;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.CreateTopicRequest;
+import io.whence.v1.GetHistogramRequest;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonMessagesTest {
@@ -55,6 +57,27 @@ class JsonMessagesTest {
   void unknownFieldOrScalarForMessage_listsTheValidFields() {
     assertRejected("{'entries':[{'offset':1}]}", "no field 'offset'; its fields are [group, topic");
     assertRejected("{'entries':['orders']}", "entries needs an object; its fields are [group, ");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "{'from':{'ago':'1h'}} | ago is not a valid duration; use a string of seconds",
+        "{'from':{'ago':3600}} | such as '3600s'",
+        "{'from':{'ago':{'seconds':3600}}} | such as '3600s'",
+        "{'from':{'ago':'3600s'},'to':{'timestamp':'2024-03-09'}} | '2024-03-09T14:00:00Z'",
+        "{'partitions':[0,1],'bucketMs':'1m'} | bucketMs is not a valid int64; use a whole number",
+        "{'topic':null,'partitions':0} | partitions is not a valid list; put its values in [ ]",
+        "{'estimate':'yes'} | estimate is not a valid bool; use true or false",
+        "{'isolationLevel':'read_committed'} | ISOLATION_LEVEL_READ_COMMITTED]"
+      })
+  void valueInWrongForm_namesTheFormThatWorks(String json, String remedy) {
+    byte[] body = json.replace("'", "\"").getBytes(UTF_8);
+    assertThatThrownBy(() -> JsonMessages.parse(body, GetHistogramRequest.getDefaultInstance()))
+        .isInstanceOf(WhenceException.class)
+        .hasMessageContaining(remedy.replace("'", "\""));
   }
 
   @Test

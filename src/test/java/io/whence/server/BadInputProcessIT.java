@@ -187,7 +187,7 @@ class BadInputProcessIT {
   }
 
   @Test
-  void clientNotSpeakingHttp2_isDisconnected() throws IOException {
+  void clientNotSpeakingHttp2_isDisconnectedWithOneLogLine() throws IOException {
     for (String greeting :
         new String[] {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "\u0016\u0003\u0001", "junk"}) {
       try (Socket socket = new Socket("127.0.0.1", server.grpcPort())) {
@@ -199,6 +199,14 @@ class BadInputProcessIT {
         assertThat(closedByServer(socket)).isTrue();
       }
     }
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(server.log())
+                    .containsOnlyOnce("sent HTTP/1; use whence.http.port")
+                    .containsOnlyOnce("sent TLS; connect without it")
+                    .contains("sent invalid HTTP/2"));
+    assertThat(server.log()).doesNotContain("Http2Exception");
   }
 
   private static boolean closedByServer(Socket socket) throws IOException {

@@ -49,6 +49,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<Registeri
       Vertx vertx, GrpcServerConfiguration configuration, LaunchMode launchMode) {
     GrpcServerHandle handle = Arc.container().instance(GrpcServerHandle.class).get();
     VertxInternal internal = (VertxInternal) vertx;
+    ConnectionLogFilter.install();
     try {
       // Load the validated configuration before binding, so that the server never listens on a
       // forbidden address.
