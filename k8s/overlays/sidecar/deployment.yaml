@@ -85,7 +85,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 900
           # Does not depend on Kafka. There is no readiness probe, because a Kafka outage would then remove every pod of
-          # the application from its Services.
+          # the application from its Services. The pod is still unready while this container restarts.
           livenessProbe:
             exec:
               command:

@@ -3,6 +3,8 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - deployment.yaml
+# Uncomment to let Prometheus scrape the sidecar. This turns the HTTP API off.
+# components: [metrics]
 configMapGenerator:
   - name: whence-sidecar
     envs:

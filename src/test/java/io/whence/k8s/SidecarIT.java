@@ -1,5 +1,6 @@
 package io.whence.k8s;
 
+import io.fabric8.openshift.api.model.monitoring.v1.PodMonitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -82,7 +83,8 @@ private final Container sidecar = SidecarProcess.container(manifests);
         link.restore();
         pod.awaitSuccess(sidecar.getStartupProbe());
 
-        assertGrpcCalls(pod.grpcPort);
+
+assertGrpcCalls(pod.grpcPort);
         assertThat(topicsOverHttp(pod.httpPort)).contains("orders", "payments").doesNotContain("orders-dlq");
         assertThat(listeners(server))
             .containsExactlyInAnyOrder(loopback(pod.grpcPort), loopback(pod.httpPort));
@@ -95,6 +97,35 @@ private final Container sidecar = SidecarProcess.container(manifests);
       
     }
   }
+
+@Test
+@EnabledOnOs(OS.LINUX)
+void metricsComponent_exposesMetricsButNeitherApi() throws Exception {
+  Path copy = directory.resolve("overlay");
+  Command.run(List.of("cp", "-r", "k8s/overlays/sidecar", copy.toString()), Path.of("."), LIMIT);
+  Path file = copy.resolve("kustomization.yaml");
+  Files.writeString(file, Files.readString(file).replace("# components:", "components:"));
+  Manifests scraped = Manifests.parse(Kustomize.render(copy));
+  var monitor = scraped.only(PodMonitor.class).getSpec();
+  var endpoint = monitor.getPodMetricsEndpoints().get(0);
+  assertThat(scraped.only(Deployment.class).getSpec().getTemplate().getMetadata().getLabels()).containsAllEntriesOf(monitor.getSelector().getMatchLabels());
+
+  try (SlowLink kafka = new SlowLink(); SidecarProcess pod = new SidecarProcess(scraped, directory)) {
+    var settings = ServerSettings.of(scraped.settings(pod.container));
+    assertThat(settings.grpc().host()).isEqualTo("127.0.0.1");
+    assertThat(settings.http().host()).contains("0.0.0.0");
+    assertThat(settings.http().allowPlaintext()).isTrue();
+    assertThat(pod.container.getPorts()).map(port -> port.getName() + port.getContainerPort()).containsExactly(endpoint.getPort() + settings.http().port());
+
+    pod.environment.replace("WHENCE_HTTP_HOST", "127.0.0.1");
+    kafka.cut();
+    pod.start("127.0.0.1:" + kafka.port());
+    pod.awaitSuccess(pod.container.getLivenessProbe());
+    String url = "http://127.0.0.1:" + pod.httpPort + endpoint.getPath();
+    assertThat(Command.run(List.of("curl", "-fsS", "--noproxy", "*", url), directory, LIMIT)).contains("whence_");
+    assertThatThrownBy(() -> topicsOverHttp(pod.httpPort)).hasMessageContaining("error: 404");
+  }
+}
 
   private static void createTopics(KafkaBroker broker) throws Exception {
     Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrapServers());
