@@ -116,7 +116,7 @@ class ServerLifecycle {
 
   private void openSources() {
     try {
-      LOG.debugf("protobuf warm-up finished: messages=%d", ProtoWarmUp.run());
+      LOG.debugf("protobuf warm-up finished: files=%d", ProtoWarmUp.run().size());
       sources.open();
       health.start();
     } catch (SourceNotOpenedException e) {

@@ -6,6 +6,7 @@ import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.ListNodesRequest;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
@@ -22,8 +23,8 @@ import java.util.List;
 public final class ProtoWarmUp {
   private ProtoWarmUp() {}
 
-  /** Returns the number of message types loaded. */
-  public static int run() {
+  /** Returns the loaded files. */
+  public static List<FileDescriptor> run() {
     ResolveTimestampRequest request =
         ResolveTimestampRequest.newBuilder()
             .addQueries(
@@ -40,15 +41,15 @@ public final class ProtoWarmUp {
     try {
       ResolveTimestampRequest parsedRequest =
           ResolveTimestampRequest.parseFrom(request.toByteString());
-      List<FileDescriptor> files =
-          List.of(
-              parsedRequest.getDescriptorForType().getFile(),
-              response.getDescriptorForType().getFile(),
-              GetHistogramRequest.getDescriptor().getFile(),
-              AppendRequest.getDescriptor().getFile(),
-              ExportRecordsRequest.getDescriptor().getFile(),
-              CommitOffsetRequest.getDescriptor().getFile());
-      return files.stream().mapToInt(file -> file.getMessageTypes().size()).sum();
+      return List.of(
+          parsedRequest.getDescriptorForType().getFile(),
+          response.getDescriptorForType().getFile(),
+          GetHistogramRequest.getDescriptor().getFile(),
+          ListNodesRequest.getDescriptor().getFile(),
+          AppendRequest.getDescriptor().getFile(),
+          ExportRecordsRequest.getDescriptor().getFile(),
+          CommitOffsetRequest.getDescriptor().getFile());
+
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot parse the warm-up request", e);
     }
