@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -60,18 +61,23 @@ final class WarmUp {
   private static final Logger LOG = Logger.getLogger("io.whence");
 
   /**
-   * A server with fewer indexed partitions in total gets no warm-up, so that it starts promptly.
+   * A server with fewer indexed partitions in total should start promptly. It gets a short warm-up
+   * if it has an unindexed topic, as a new sidecar does, and otherwise none.
    */
   private static final int MIN_PARTITIONS = 100;
 
   /** The JVM fully optimizes a method after about 5,000 invocations. */
   private static final int MAX_ROUNDS = 2_500;
 
+  /** Enough to load the classes, which takes most of the time of a first call. */
+  private static final int SHORT_ROUNDS = 20;
+
   private static final int CALLERS = 4;
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
   private final NamedThreads threads = new NamedThreads("whence-warm-up");
   private final PreloadConfig config;
+  private final boolean readOnly;
   private final Sources sources;
   private final Dispatcher mainDispatcher;
   private final Operations operations;
@@ -81,7 +87,7 @@ final class WarmUp {
   private boolean started;
   private volatile boolean done;
 
-  private record Candidate(LogSource source, List<Topic> topics) {
+  private record Candidate(LogSource source, List<Topic> topics, int rounds) {
     int partitions() {
       return topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
     }
@@ -96,6 +102,7 @@ final class WarmUp {
       ServerReadiness readiness) {
     this.readiness = readiness;
     this.config = config.values().preload();
+    this.readOnly = config.values().access().readOnly();
     this.sources = sources;
     this.mainDispatcher = mainDispatcher;
     this.operations = operations;
@@ -117,15 +124,10 @@ final class WarmUp {
 
   private synchronized boolean startOrCheckFinished() {
     if (!started && !shouldWaitForReplicas()) {
-      List<Candidate> candidates =
-          sources.sources().catalog().all().stream().map(WarmUp::candidate).toList();
+      Optional<Candidate> candidate = choose(sources.sources().catalog().all());
       started = true;
-      done = candidates.stream().mapToInt(Candidate::partitions).sum() < MIN_PARTITIONS;
-      if (!done) {
-        Candidate largest =
-            Collections.max(candidates, Comparator.comparing(Candidate::partitions));
-        threads.newThread(() -> run(largest)).start();
-      }
+      done = candidate.isEmpty();
+      candidate.ifPresent(chosen -> threads.newThread(() -> run(chosen)).start());
     }
     return done || deadline().isExpired();
   }
@@ -152,7 +154,29 @@ final class WarmUp {
     return deadline;
   }
 
-  private static Candidate candidate(LogSource source) {
+  private static Optional<Candidate> choose(Collection<LogSource> all) {
+    List<Candidate> indexed = all.stream().map(WarmUp::indexedTopics).toList();
+    return indexed.stream().mapToInt(Candidate::partitions).sum() >= MIN_PARTITIONS
+        ? indexed.stream().max(Comparator.comparing(Candidate::partitions))
+        : all.stream().flatMap(source -> unindexedTopic(source).stream()).findFirst();
+  }
+
+  private static Optional<Candidate> unindexedTopic(LogSource source) {
+    try {
+      long timeMs = WarmUpLeaders.TIMESTAMP_MS;
+      return source.topics().stream()
+          .map(TopicInfo::name)
+          .filter(name -> !source.logs(name).isLocal(0))
+          .findFirst()
+          .map(name -> new Topic(name, List.of(0), source.logs(name).count() == 1, timeMs, timeMs))
+          .map(topic -> new Candidate(source, List.of(topic), SHORT_ROUNDS));
+    } catch (WhenceException e) {
+      LOG.debugf("no warm-up on source %s: %s", source.name(), e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static Candidate indexedTopics(LogSource source) {
     List<Topic> topics = new ArrayList<>();
     try {
       for (TopicInfo topic : source.topics()) {
@@ -170,7 +194,7 @@ final class WarmUp {
       LOG.debugf("no warm-up on source %s: %s", source.name(), e.getMessage());
     }
     topics.sort(Comparator.comparing(topic -> -topic.partitions().size()));
-    return new Candidate(source, topics);
+    return new Candidate(source, topics, MAX_ROUNDS);
   }
 
   private void run(Candidate candidate) {
@@ -184,14 +208,14 @@ final class WarmUp {
         KafkaGroupOffsets offsets = openOffsets(broker, executor);
         WarmUpServer server = startServer(candidate.source, offsets)) {
       // One caller would spend most of the time waiting for brokers and busy compiler threads.
-      Callable<Integer> caller = () -> runRounds(calls, server);
+      Callable<Integer> caller = () -> runRounds(calls, server, candidate.rounds / CALLERS);
       int rounds = 0;
       for (Future<Integer> result : executor.invokeAll(Collections.nCopies(CALLERS, caller))) {
         rounds += result.get();
       }
       LOG.infof(
-          "warm-up finished: rounds=%d ms=%d",
-          rounds, (System.nanoTime() - startNanos) / 1_000_000);
+          "warm-up finished: rounds=%d ms=%d commits=%b",
+          rounds, (System.nanoTime() - startNanos) / 1_000_000, !readOnly);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | ExecutionException | RuntimeException e) {
@@ -202,16 +226,16 @@ final class WarmUp {
     }
   }
 
-  private int runRounds(WarmUpCalls calls, WarmUpServer server) {
+  private int runRounds(WarmUpCalls calls, WarmUpServer server, int limit) {
     int rounds = 0;
     try (WarmUpServer.Client client = server.newClient()) {
-      for (;
-          rounds < MAX_ROUNDS / CALLERS && sources.isServing() && !deadline().isExpired();
-          rounds++) {
+      for (; rounds < limit && sources.isServing() && !deadline().isExpired(); rounds++) {
         calls.resolve(client);
         calls.window(client);
         calls.resolve(client);
-        calls.commit(client, WarmUpBroker.PARTITIONS);
+        if (!readOnly) {
+          calls.commit(client, WarmUpBroker.PARTITIONS);
+        }
       }
     }
     return rounds;
@@ -219,7 +243,7 @@ final class WarmUp {
 
   private KafkaGroupOffsets openOffsets(WarmUpBroker broker, Executor executor) {
     Map<String, Object> client = broker.clientSettings();
-    var requestIds = new KafkaGroupOptions.RequestCacheLimits(COMMIT_TIMEOUT, 1);
+    var requestIds = new KafkaGroupOptions.RequestCacheLimits(Duration.ofMillis(1), MAX_ROUNDS);
     var options =
         new KafkaGroupOptions(
             "warm-up", client, COMMIT_TIMEOUT, Clock.systemUTC(), executor, "warm-up-", requestIds);

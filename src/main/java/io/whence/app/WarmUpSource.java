@@ -3,6 +3,7 @@ package io.whence.app;
 import io.smallrye.mutiny.Uni;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.MetadataCheck;
@@ -13,11 +14,12 @@ import io.whence.source.TopicInfo;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Wraps a source for the lookups that warm up the JVM at startup. They check metadata and confirm
- * log ends as a client's do, but they search no broker, and neither start an index nor keep one
- * from expiring.
+ * log ends as a client's do, but they search {@link WarmUpLeaders} instead of a broker, and neither
+ * start an index nor keep one from expiring.
  */
 record WarmUpSource(LogSource source) implements LogSource, Replication {
   @Override
@@ -75,6 +77,11 @@ record WarmUpSource(LogSource source) implements LogSource, Replication {
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
     return source.replication().catchUp(partitions, wait.withoutRetries());
+  }
+
+  @Override
+  public Optional<Brokers> brokers() {
+    return source.replication().brokers().map(real -> new WarmUpLeaders(real.limits()));
   }
 
   @Override

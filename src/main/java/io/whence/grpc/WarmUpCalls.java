@@ -27,7 +27,7 @@ public final class WarmUpCalls {
   private final Random random = new Random(0);
 
   /**
-   * A topic's local partitions, and roughly the time range of their records.
+   * The partitions of a topic to query, and roughly the time range of their records.
    *
    * @param isWhole whether the topic has no other partitions
    */
@@ -86,6 +86,7 @@ public final class WarmUpCalls {
     // Some topics are new, because the first commit to a topic takes another path.
     int firstTopic = oneIn(4) ? random.nextInt(1_000) : 0;
     boolean allowRewind = oneIn(4);
+    request.setRequestId(oneIn(2) ? Long.toString(random.nextLong()) : "");
     for (int i = 0; i < entries; i++) {
       request
           .addEntriesBuilder()

@@ -1,19 +1,15 @@
 package io.whence.k8s;
 
-import io.fabric8.openshift.api.model.monitoring.v1.PodMonitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.Probe;
-import io.fabric8.kubernetes.api.model.Quantity;
-import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.openshift.api.model.monitoring.v1.PodMonitor;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.whence.testkit.Command;
-import io.whence.testkit.FreePorts;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
@@ -27,7 +23,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -46,7 +41,7 @@ class SidecarIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final Manifests manifests = SidecarProcess.overlay();
-private final Container sidecar = SidecarProcess.container(manifests);
+  private final Container sidecar = SidecarProcess.container(manifests);
 
   @TempDir private Path directory;
 
@@ -73,59 +68,71 @@ private final Container sidecar = SidecarProcess.container(manifests);
   @EnabledOnOs(OS.LINUX)
   void renderedSettings_serveNamedTopicsOnLoopbackOnceKafkaResponds() throws Exception {
     try (KafkaBroker broker = SharedBroker.borrow();
-        SlowLink link = new SlowLink(); SidecarProcess pod = new SidecarProcess(manifests, directory)) {
+        SlowLink link = new SlowLink();
+        SidecarProcess pod = new SidecarProcess(manifests, directory)) {
       createTopics(broker);
       link.cut();
       link.forwardTo(URI.create("kafka://" + broker.bootstrapServers()).getPort());
       Process server = pod.start("127.0.0.1:" + link.port());
-        pod.awaitSuccess(sidecar.getLivenessProbe());
-        assertThatThrownBy(() -> pod.run(sidecar.getStartupProbe())).hasMessageContaining("DOWN");
-        link.restore();
-        pod.awaitSuccess(sidecar.getStartupProbe());
+      pod.awaitSuccess(sidecar.getLivenessProbe());
+      assertThatThrownBy(() -> pod.run(sidecar.getStartupProbe())).hasMessageContaining("DOWN");
+      link.restore();
+      pod.awaitSuccess(sidecar.getStartupProbe());
 
+      await()
+          .untilAsserted(
+              () -> assertThat(pod.log()).containsPattern("warm-up finished: .* commits=true"));
+      assertThat(topicsOverHttp(pod.httpPort))
+          .as("the warm-up neither downloads nor indexes")
+          .doesNotContainPattern("lastDayBytes\":\"[1-9]|indexed\":true");
+      assertGrpcCalls(pod.grpcPort);
+      assertThat(topicsOverHttp(pod.httpPort))
+          .contains("orders", "payments")
+          .doesNotContain("orders-dlq");
+      assertThat(listeners(server))
+          .containsExactlyInAnyOrder(loopback(pod.grpcPort), loopback(pod.httpPort));
+      assertThat(pod.peakResidentBytes()).isLessThan(pod.memoryLimitBytes());
 
-assertGrpcCalls(pod.grpcPort);
-        assertThat(topicsOverHttp(pod.httpPort)).contains("orders", "payments").doesNotContain("orders-dlq");
-        assertThat(listeners(server))
-            .containsExactlyInAnyOrder(loopback(pod.grpcPort), loopback(pod.httpPort));
-        assertThat(pod.peakResidentBytes()).isLessThan(pod.memoryLimitBytes());
-
-        server.destroy();
-        await().until(() -> !server.isAlive());
-        assertThat(server.exitValue()).isZero();
-        assertThatThrownBy(() -> pod.run(sidecar.getLivenessProbe())).hasMessageContaining("refused");
-      
+      server.destroy();
+      await().until(() -> !server.isAlive());
+      assertThat(server.exitValue()).isZero();
+      assertThatThrownBy(() -> pod.run(sidecar.getLivenessProbe())).hasMessageContaining("refused");
     }
   }
 
-@Test
-@EnabledOnOs(OS.LINUX)
-void metricsComponent_exposesMetricsButNeitherApi() throws Exception {
-  Path copy = directory.resolve("overlay");
-  Command.run(List.of("cp", "-r", "k8s/overlays/sidecar", copy.toString()), Path.of("."), LIMIT);
-  Path file = copy.resolve("kustomization.yaml");
-  Files.writeString(file, Files.readString(file).replace("# components:", "components:"));
-  Manifests scraped = Manifests.parse(Kustomize.render(copy));
-  var monitor = scraped.only(PodMonitor.class).getSpec();
-  var endpoint = monitor.getPodMetricsEndpoints().get(0);
-  assertThat(scraped.only(Deployment.class).getSpec().getTemplate().getMetadata().getLabels()).containsAllEntriesOf(monitor.getSelector().getMatchLabels());
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void metricsComponent_exposesMetricsButNeitherApi() throws Exception {
+    Path copy = directory.resolve("overlay");
+    Command.run(List.of("cp", "-r", "k8s/overlays/sidecar", copy.toString()), Path.of("."), LIMIT);
+    Path file = copy.resolve("kustomization.yaml");
+    Files.writeString(file, Files.readString(file).replace("# components:", "components:"));
+    Manifests scraped = Manifests.parse(Kustomize.render(copy));
+    var monitor = scraped.only(PodMonitor.class).getSpec();
+    var endpoint = monitor.getPodMetricsEndpoints().get(0);
+    assertThat(scraped.only(Deployment.class).getSpec().getTemplate().getMetadata().getLabels())
+        .containsAllEntriesOf(monitor.getSelector().getMatchLabels());
 
-  try (SlowLink kafka = new SlowLink(); SidecarProcess pod = new SidecarProcess(scraped, directory)) {
-    var settings = ServerSettings.of(scraped.settings(pod.container));
-    assertThat(settings.grpc().host()).isEqualTo("127.0.0.1");
-    assertThat(settings.http().host()).contains("0.0.0.0");
-    assertThat(settings.http().allowPlaintext()).isTrue();
-    assertThat(pod.container.getPorts()).map(port -> port.getName() + port.getContainerPort()).containsExactly(endpoint.getPort() + settings.http().port());
+    try (SlowLink kafka = new SlowLink();
+        SidecarProcess pod = new SidecarProcess(scraped, directory)) {
+      var settings = ServerSettings.of(scraped.settings(pod.container));
+      assertThat(settings.grpc().host()).isEqualTo("127.0.0.1");
+      assertThat(settings.http().host()).contains("0.0.0.0");
+      assertThat(settings.http().allowPlaintext()).isTrue();
+      assertThat(pod.container.getPorts())
+          .map(port -> port.getName() + port.getContainerPort())
+          .containsExactly(endpoint.getPort() + settings.http().port());
 
-    pod.environment.replace("WHENCE_HTTP_HOST", "127.0.0.1");
-    kafka.cut();
-    pod.start("127.0.0.1:" + kafka.port());
-    pod.awaitSuccess(pod.container.getLivenessProbe());
-    String url = "http://127.0.0.1:" + pod.httpPort + endpoint.getPath();
-    assertThat(Command.run(List.of("curl", "-fsS", "--noproxy", "*", url), directory, LIMIT)).contains("whence_");
-    assertThatThrownBy(() -> topicsOverHttp(pod.httpPort)).hasMessageContaining("error: 404");
+      pod.environment.replace("WHENCE_HTTP_HOST", "127.0.0.1");
+      kafka.cut();
+      pod.start("127.0.0.1:" + kafka.port());
+      pod.awaitSuccess(pod.container.getLivenessProbe());
+      String url = "http://127.0.0.1:" + pod.httpPort + endpoint.getPath();
+      assertThat(Command.run(List.of("curl", "-fsS", "--noproxy", "*", url), directory, LIMIT))
+          .contains("whence_");
+      assertThatThrownBy(() -> topicsOverHttp(pod.httpPort)).hasMessageContaining("error: 404");
+    }
   }
-}
 
   private static void createTopics(KafkaBroker broker) throws Exception {
     Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrapServers());
@@ -140,16 +147,6 @@ void metricsComponent_exposesMetricsButNeitherApi() throws Exception {
       producer.send(new ProducerRecord<>("orders", 0, now, "new", "")).get();
     }
   }
-
-
-
-
-
-
-
-
-
-
 
   private static void assertGrpcCalls(int grpcPort) {
     String lookup = "queries {topic: 'orders' position {at_or_after {ago {seconds: 3600}}}}";
@@ -192,6 +189,4 @@ void metricsComponent_exposesMetricsButNeitherApi() throws Exception {
   private static String loopback(int port) {
     return "0100007F:%04X".formatted(port);
   }
-
-
 }

@@ -7,6 +7,7 @@ import io.whence.service.lookup.TimestampLookupFixture;
 import io.whence.testkit.CertificateAuthority;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.SharedBroker;
 import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,23 @@ class WarmUpProcessIT {
         assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get())
             .as("a group or a transactional ID would have created an internal topic")
             .containsExactlyInAnyOrderElementsOf(topics);
+      }
+    }
+  }
+
+  @Test
+  void readOnlyServerWithoutAnIndex_warmsUpOnlyLookups() {
+    try (KafkaBroker broker = SharedBroker.borrow();
+        Admin admin = broker.admin()) {
+      KafkaTopics.create(admin, "orders", 1);
+      try (ServerProcess server =
+          ServerProcess.start(
+              home.resolve("data"),
+              "whence.preload.warm-up=1m",
+              "whence.access.read-only=true",
+              "whence.kafka.prod.start=never",
+              "whence.kafka.prod.bootstrap=" + broker.bootstrapServers())) {
+        assertThat(server.log()).containsPattern("warm-up finished: rounds=20 .* commits=false");
       }
     }
   }

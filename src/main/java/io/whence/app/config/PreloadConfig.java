@@ -33,7 +33,7 @@ public interface PreloadConfig {
   /**
    * Maximum time to spend warming up the JVM before the server reports ready; 0 disables the
    * warm-up. The warm-up sends calls to temporary loopback ports. It runs only if {@code mode} is
-   * {@code all} and the server has at least 100 indexed partitions.
+   * {@code all} and the server has at least 100 indexed partitions or an unindexed topic.
    */
   @WithDefault("10s")
   Duration warmUp();

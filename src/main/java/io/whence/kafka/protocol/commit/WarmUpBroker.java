@@ -19,6 +19,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -67,7 +68,6 @@ public final class WarmUpBroker implements AutoCloseable {
           ApiKeys.OFFSET_FETCH,
           ApiKeys.OFFSET_COMMIT,
           ApiKeys.INIT_PRODUCER_ID,
-          ApiKeys.ADD_OFFSETS_TO_TXN,
           ApiKeys.TXN_OFFSET_COMMIT,
           ApiKeys.END_TXN);
 
@@ -134,6 +134,7 @@ public final class WarmUpBroker implements AutoCloseable {
           case FIND_COORDINATOR -> coordinators((FindCoordinatorRequestData) request.data());
           case LIST_OFFSETS -> logBounds((ListOffsetsRequestData) request.data());
           case OFFSET_FETCH -> committedOffsets((OffsetFetchRequestData) request.data());
+          case END_TXN -> new EndTxnResponseData().setProducerId(0).setProducerEpoch((short) 0);
           default -> header.apiKey().messageType.newResponse();
         };
     ResponseHeader responseHeader = header.toResponseHeader();
@@ -144,6 +145,13 @@ public final class WarmUpBroker implements AutoCloseable {
   private static ApiMessage apiVersions() {
     var response = new ApiVersionsResponseData();
     APIS.forEach(api -> response.apiKeys().add(ApiVersionsResponse.toApiVersion(api)));
+    // Kafka 4's default, with which a commit takes another path.
+    var transactions =
+        new ApiVersionsResponseData.FinalizedFeatureKey().setName("transaction.version");
+    response
+        .setFinalizedFeaturesEpoch(0)
+        .finalizedFeatures()
+        .add(transactions.setMaxVersionLevel((short) 2));
     return response;
   }
 

@@ -30,9 +30,12 @@ import org.junit.jupiter.api.Test;
 class WarmUpBrokerTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** The warm-up ignores responses, so it would not notice that its commits end early. */
+  /**
+   * The warm-up ignores responses, so it would not notice that its commits end early. Version 1
+   * would fail, because the broker does not offer AddOffsetsToTxn.
+   */
   @Test
-  void guardedCommit_succeedsInATransaction() throws Exception {
+  void guardedCommit_succeedsInAVersion2Transaction() throws Exception {
     ExecutorService executor = Executors.newCachedThreadPool();
     try (WarmUpBroker broker = WarmUpBroker.start(Thread::new)) {
       Map<String, Object> client = broker.clientSettings();
