@@ -415,6 +415,24 @@ spec:
             summary: 'Certificate reload is failing'
             description: '{{ $labels.instance }} is still using the previous certificates. Check the WARN logs for the file and cause.'
             runbook_url: 'docs/runbooks.md#whencecertificatenotreloaded'
+        - alert: WhenceKafkaCertificateExpires
+          expr: 'whence_kafka_client_certificate_expires_seconds < 604800'
+          for: 15m
+          labels:
+            severity: critical
+          annotations:
+            summary: 'The Kafka client certificate is about to expire'
+            description: '{{ $labels.instance }}: the certificate for {{ $labels.source }} expires in {{ $value | humanizeDuration }}. Renew it, or the brokers will reject new connections.'
+            runbook_url: 'docs/runbooks.md#whencekafkacertificateexpires'
+        - alert: WhenceKafkaCredentialsNotReloaded
+          expr: 'whence_kafka_client_reload_failing > 0'
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'The Kafka client files cannot be applied'
+            description: '{{ $labels.instance }} is still using the previous credentials for {{ $labels.source }}. Check the WARN logs for the cause.'
+            runbook_url: 'docs/runbooks.md#whencekafkacredentialsnotreloaded'
         - alert: WhencePolicyNotReloaded
           expr: 'whence_policy_reload_failing > 0'
           for: 1m

@@ -120,3 +120,16 @@ tests:
         exp_samples:
           - {labels: '{alertname="WhenceIndexesNotInMemory",instance="segments"}', value: 1}
           - {labels: '{alertname="WhenceIndexesNotInMemory",instance="partitions"}', value: 1}
+  - name: kafkaCredentials_alertOnlyWhenExpiringOrRejected
+    interval: 1m
+    input_series:
+      - {series: 'whence_kafka_client_certificate_expires_seconds{source="due"}', values: 86400x20}
+      - {series: 'whence_kafka_client_certificate_expires_seconds{source="fine"}', values: 864000x20}
+      - {series: 'whence_kafka_client_reload_failing{source="invalid"}', values: 1x20}
+      - {series: 'whence_kafka_client_reload_failing{source="fine"}', values: 0x20}
+    promql_expr_test:
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing",source!=""})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="WhenceKafkaCertificateExpires",source="due"}', value: 1}
+          - {labels: '{alertname="WhenceKafkaCredentialsNotReloaded",source="invalid"}', value: 1}

@@ -5,6 +5,7 @@ import io.whence.app.threads.NamedThreads;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.local.ArchivedGroupOffsets;
 import io.whence.decode.RecordDecoder;
+import io.whence.kafka.ReloadingSettings;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.source.LogSource;
@@ -12,7 +13,6 @@ import io.whence.source.archive.ArchiveOptions;
 import io.whence.source.archive.ArchiveSource;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -91,7 +91,7 @@ final class ArchiveLifecycle implements SourceLifecycle {
   @Override
   public Optional<RecordDecoder> decoder() throws Exception {
     return RecordDecoderFactory.decoder(
-        "whence.archive." + name, config.schemaRegistry(), Map.of());
+        "whence.archive." + name, config.schemaRegistry(), ReloadingSettings.Source.EMPTY);
   }
 
   @Override

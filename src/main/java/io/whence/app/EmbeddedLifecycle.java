@@ -8,6 +8,7 @@ import io.whence.commit.GroupOffsets;
 import io.whence.commit.local.EmbeddedGroupOffsets;
 import io.whence.commit.local.GroupOptions;
 import io.whence.decode.RecordDecoder;
+import io.whence.kafka.ReloadingSettings;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.GroupMetrics;
@@ -16,7 +17,6 @@ import io.whence.source.embedded.EmbeddedOptions;
 import io.whence.source.embedded.EmbeddedSource;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -114,7 +114,7 @@ final class EmbeddedLifecycle implements SourceLifecycle {
   @Override
   public Optional<RecordDecoder> decoder() throws Exception {
     return RecordDecoderFactory.decoder(
-        "whence.embedded", config.embedded().schemaRegistry(), Map.of());
+        "whence.embedded", config.embedded().schemaRegistry(), ReloadingSettings.Source.EMPTY);
   }
 
   @Override

@@ -16,6 +16,8 @@ import io.whence.decode.RecordDecoder;
 import io.whence.decode.RegistrySettings;
 import io.whence.kafka.ClientProperties;
 import io.whence.kafka.ClientSecurity;
+import io.whence.kafka.ReloadingSettings;
+import io.whence.kafka.connection.ClientCredentials;
 import io.whence.lag.LagMonitor;
 import io.whence.lag.LagSurvey;
 import io.whence.ops.KafkaMetrics;
@@ -63,12 +65,14 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final KafkaOptions.Resources resources;
   private final ScheduledExecutorService scheduler;
   private final ExecutorService commitExecutor;
-  private Map<String, Object> configuredClientProperties = Map.of();
+  private Optional<RecordDecoder> decoder = Optional.empty();
+  private @Nullable ClientCredentials credentials;
   private String transactionalIdSourceName;
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
   private Runnable removeCommitGauge = () -> {};
   private @Nullable LagPoller lagPoller;
+  private Runnable removeCredentialGauges = () -> {};
   private Runnable removeSourceGauges = () -> {};
   private Runnable removeDownloadGauges = () -> {};
   private Runnable removeClusterGauges = () -> {};
@@ -129,7 +133,7 @@ final class KafkaLifecycle implements SourceLifecycle {
 
   @Override
   public LogSource open() throws Exception {
-    Map<String, Object> clientConfig = buildClientConfig();
+    Map<String, Object> clientConfig = openClientSettings();
     KafkaOptions options =
         new KafkaOptions(
             directory,
@@ -145,6 +149,20 @@ final class KafkaLifecycle implements SourceLifecycle {
             config.writable());
     KafkaSource openedSource = KafkaSource.open(name, options, clusterOptions, eventTimeIndex());
     source = openedSource;
+    registerGauges(openedSource);
+    KafkaGroupOffsets offsets =
+        KafkaGroupOffsets.open(
+            groupOptions(clientConfig),
+            openedSource.clients(),
+            resources.threads(),
+            sharingOptions(openedSource));
+    groups = offsets;
+    removeCommitGauge = metrics.registerRequestWindowGauge(name, offsets::requestWindow);
+    lagPoller = config.lagInterval().isZero() ? null : lagPoller(openedSource, offsets);
+    return openedSource;
+  }
+
+  private void registerGauges(KafkaSource openedSource) {
     removeSourceGauges =
         metrics.registerPartitionGauges(
             name, openedSource::hasMetadata, openedSource::topicCount, openedSource::health);
@@ -158,16 +176,6 @@ final class KafkaLifecycle implements SourceLifecycle {
                 removeClusterGauges =
                     metrics.registerClusterGauges(
                         name, cluster, clusterOptions.orElseThrow().replicationFactor()));
-    KafkaGroupOffsets offsets =
-        KafkaGroupOffsets.open(
-            groupOptions(clientConfig),
-            openedSource.clients(),
-            resources.threads(),
-            sharingOptions(openedSource));
-    groups = offsets;
-    removeCommitGauge = metrics.registerRequestWindowGauge(name, offsets::requestWindow);
-    lagPoller = config.lagInterval().isZero() ? null : lagPoller(openedSource, offsets);
-    return openedSource;
   }
 
   private KafkaOptions.Timing timing() {
@@ -218,7 +226,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         : LagGauges.Selection.ONLY_EVENT_TIME;
   }
 
-  private Optional<EventTimeIndex> eventTimeIndex() throws Exception {
+  private Optional<EventTimeIndex> eventTimeIndex() {
     Optional<EventTimeSetting> setting = EventTimeSettings.of(config);
     return setting.isEmpty()
         ? Optional.empty()
@@ -254,9 +262,8 @@ final class KafkaLifecycle implements SourceLifecycle {
   }
 
   @Override
-  public Optional<RecordDecoder> decoder() throws Exception {
-    return RecordDecoderFactory.decoder(
-        setting(), config.schemaRegistry(), configuredClientProperties);
+  public Optional<RecordDecoder> decoder() {
+    return decoder;
   }
 
   @Override
@@ -264,34 +271,43 @@ final class KafkaLifecycle implements SourceLifecycle {
     return Optional.ofNullable(groups);
   }
 
-  /**
-   * Builds the Kafka client configuration. The {@code client.*} settings override the client
-   * properties file.
-   */
-  private Map<String, Object> buildClientConfig() throws IOException {
+  /** Loads the client properties file, which the {@code client.*} settings override. */
+  private Map<String, Object> openClientSettings() throws Exception {
+    var file = ReloadingSettings.Source.of(config.clientProperties(), config.client());
+    ClientCredentials opened =
+        ClientCredentials.open(setting(), file, this::buildClientConfig, resources.threads());
+    credentials = opened;
+    removeCredentialGauges = metrics.registerCredentialGauges(name, opened, resources.clock());
+    decoder = RecordDecoderFactory.decoder(setting(), config.schemaRegistry(), file);
+    return opened.settings();
+  }
+
+  private Map<String, Object> buildClientConfig(Map<String, Object> configured, boolean atStartup) {
+    Logger.Level level = atStartup ? Logger.Level.WARN : Logger.Level.DEBUG;
     Map<String, Object> clientConfig = new HashMap<>();
     // Treat a bootstrap host name that does not resolve like an unreachable broker: keep retrying.
     clientConfig.put(CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
-    if (config.clientProperties().isPresent()) {
-      clientConfig.putAll(ClientProperties.read(config.clientProperties().get()));
-    }
-    clientConfig.putAll(config.client());
-    configuredClientProperties = Map.copyOf(clientConfig);
+    clientConfig.putAll(configured);
     clientConfig.keySet().removeIf(RegistrySettings::isRegistryProperty);
     ClientSecurity.normalize(
-        clientConfig, warning -> LOG.warnf("Kafka client settings: %s: source=%s", warning, name));
+        clientConfig,
+        warning -> LOG.logf(level, "Kafka client settings: %s: source=%s", warning, name));
     if (clientConfig.remove("isolation.level") != null) {
-      LOG.warnf(
-          "ignoring isolation.level, because each request chooses its level: source=%s", name);
+      LOG.logf(
+          level,
+          "ignoring isolation.level, because each request chooses its level: source=%s",
+          name);
     }
     List<String> unknownKeys = ClientProperties.unknownKeys(clientConfig.keySet());
     if (!unknownKeys.isEmpty()) {
-      LOG.warnf(
+      LOG.logf(
+          level,
           "unknown Kafka client settings; check their spelling: source=%s settings=%s",
-          name, unknownKeys);
+          name,
+          unknownKeys);
     }
     List<String> ignoredKeys = ClientProperties.removeUnused(clientConfig.keySet());
-    if (!ignoredKeys.isEmpty()) {
+    if (atStartup && !ignoredKeys.isEmpty()) {
       LOG.infof("ignoring Kafka client settings: source=%s settings=%s", name, ignoredKeys);
     }
     clientConfig.put("bootstrap.servers", String.join(",", config.bootstrap()));
@@ -301,6 +317,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   @Override
   public void close() throws IOException {
     try {
+      removeCredentialGauges.run();
       removeSourceGauges.run();
       removeDownloadGauges.run();
       removeClusterGauges.run();
@@ -323,6 +340,7 @@ final class KafkaLifecycle implements SourceLifecycle {
     } finally {
       commitExecutor.shutdownNow();
       scheduler.shutdownNow();
+      Optional.ofNullable(credentials).ifPresent(ClientCredentials::close);
     }
   }
 }

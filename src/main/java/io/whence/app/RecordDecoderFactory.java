@@ -3,7 +3,7 @@ package io.whence.app;
 import io.whence.app.config.RegistryConfig;
 import io.whence.decode.RecordDecoder;
 import io.whence.decode.RegistrySettings;
-import io.whence.kafka.ClientProperties;
+import io.whence.kafka.ReloadingSettings;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -26,18 +26,28 @@ final class RecordDecoderFactory {
    *     Registry settings
    */
   static Optional<RecordDecoder> decoder(
-      String prefix, RegistryConfig config, Map<String, ?> kafkaClientProperties) throws Exception {
+      String prefix, RegistryConfig config, ReloadingSettings.Source kafkaClientProperties)
+      throws Exception {
     try {
-      Map<String, ?> properties =
+      ReloadingSettings.Source source =
           config.clientProperties().isPresent()
-              ? ClientProperties.read(config.clientProperties().get())
+              ? ReloadingSettings.Source.of(config.clientProperties(), Map.of())
               : kafkaClientProperties;
-      Optional<RegistrySettings> settings = RegistrySettings.of(config.url(), properties);
-      if (settings.isEmpty() && config.clientProperties().isPresent()) {
+      ReloadingSettings<Optional<RegistrySettings>> settings =
+          ReloadingSettings.open(
+              prefix + ".schema-registry",
+              source,
+              (properties, previous) ->
+                  previous == null
+                      ? RegistrySettings.of(config.url(), properties)
+                      : previous.map(old -> old.next(config.url(), properties)));
+      if (settings.last().isEmpty() && config.clientProperties().isPresent()) {
         throw new IllegalArgumentException(
             "the URL is missing; set url, or schema.registry.url in the client-properties file");
       }
-      return settings.map(RecordDecoder::new);
+      return settings
+          .last()
+          .map(first -> new RecordDecoder(first, () -> settings.current().orElseThrow()));
     } catch (IOException | IllegalArgumentException e) {
       if (config.url().isEmpty() && config.clientProperties().isEmpty()) {
         // The settings came from the Kafka client properties, which other applications may

@@ -37,7 +37,13 @@ public final class RecordDecoder {
   private final boolean allowsLoss;
 
   public RecordDecoder(RegistrySettings registry) {
-    this(new SchemaCache(new RegistryClient(registry)::get), registry.apicurioIds);
+    this(registry, () -> registry);
+  }
+
+  /** Creates a decoder that fetches each schema with the registry's {@code current} credentials. */
+  public RecordDecoder(RegistrySettings registry, Supplier<RegistrySettings> current) {
+    this(
+        new SchemaCache(path -> new RegistryClient(current.get()).get(path)), registry.apicurioIds);
   }
 
   RecordDecoder(@Nullable SchemaCache schemas, ApicurioIds apicurioIds) {

@@ -109,6 +109,24 @@ public final class RegistrySettings {
     }
   }
 
+  /**
+   * Like {@link #of}, for settings that replace these while schemas remain cached.
+   *
+   * @throws IllegalArgumentException also if they name another registry or lack the credentials
+   */
+  public RegistrySettings next(Optional<String> url, Map<String, ?> properties) {
+    RegistrySettings next = of(url, properties).orElse(null);
+    if (next == null || !next.urls.equals(urls) || next.apicurioIds != apicurioIds) {
+      throw new IllegalArgumentException(
+          "the URL or " + USE_ID + " has changed; restore it, or restart the server");
+    }
+    if ((next.headers.isEmpty() && !headers.isEmpty()) || (next.tls.isEmpty() && tls.isPresent())) {
+      throw new IllegalArgumentException(
+          "the credentials are missing; restore them, or restart the server");
+    }
+    return next;
+  }
+
   /** Returns the base URL of Apicurio's own API. Apicurio 2 and 3 both serve this version. */
   static String apicurioUrl(String url) {
     return APICURIO_API.matcher(url).replaceFirst("/apis/registry/v2");

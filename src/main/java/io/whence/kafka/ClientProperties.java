@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 
 /**
  * Reads and validates a Kafka client properties file, in the format that Kafka's command-line tools
@@ -61,6 +63,14 @@ public final class ClientProperties {
     Map<String, String> settings = new HashMap<>();
     properties.stringPropertyNames().forEach(key -> settings.put(key, properties.getProperty(key)));
     return settings;
+  }
+
+  /** Returns a copy in which the config providers' values replace the references to them. */
+  public static Map<String, Object> resolve(Map<String, ?> settings) {
+    Map<String, Object> resolved =
+        new HashMap<>(new AbstractConfig(new ConfigDef(), settings, false).originals());
+    resolved.keySet().removeIf(key -> key.startsWith("config.providers"));
+    return resolved;
   }
 
   /** Doubles the backslashes in librdkafka's credentials, because its files have no escapes. */
@@ -110,6 +120,11 @@ public final class ClientProperties {
     return key.startsWith("config.providers")
         || (AdminClientConfig.configNames().contains(key) && !key.equals("retries"))
         || APPLIED_SETTINGS.contains(key);
+  }
+
+  /** Returns whether a setting belongs to neither TLS, SASL nor a plugin. */
+  public static boolean isTuning(String key) {
+    return isKnown(key) && !key.matches("(ssl|sasl|security)\\..*");
   }
 
   static boolean isKnown(String key) {

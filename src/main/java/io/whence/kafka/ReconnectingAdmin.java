@@ -21,6 +21,9 @@ import org.apache.kafka.common.Metric;
  * because a connection to that broker is already in progress (see {@code KafkaAdminClient} in Kafka
  * 4.4.0). A new client avoids this problem, because it can bootstrap from any broker.
  *
+ * <p>New credentials also replace the client, which would otherwise report an earlier rejected
+ * login until it has reconnected.
+ *
  * <p>A replaced client stays open for the {@link RetryPolicy#limit}, so that its pending calls can
  * complete. Thread-safe; clients are never created or closed under the lock.
  */
@@ -44,6 +47,8 @@ public final class ReconnectingAdmin implements AutoCloseable {
   private final long callTimeoutNanos;
   private final LongSupplier nanoTime;
   private final Deque<ReplacedClient> replacedClients = new ArrayDeque<>();
+  private final LongSupplier credentialsVersion;
+  private long seenCredentialsVersion;
   private Client current;
   private double lastResponseCount;
   private long waitingSinceNanos;
@@ -75,6 +80,7 @@ public final class ReconnectingAdmin implements AutoCloseable {
 
   ReconnectingAdmin(
       Supplier<Admin> clientFactory,
+      LongSupplier credentialsVersion,
       Duration responseTimeout,
       Duration callTimeout,
       LongSupplier nanoTime) {
@@ -82,22 +88,23 @@ public final class ReconnectingAdmin implements AutoCloseable {
     this.responseTimeoutNanos = responseTimeout.toNanos();
     this.callTimeoutNanos = callTimeout.toNanos();
     this.nanoTime = nanoTime;
+    this.credentialsVersion = credentialsVersion;
+    this.seenCredentialsVersion = credentialsVersion.getAsLong();
     this.current = Client.of(clientFactory.get());
     this.lastResponseCount = current.responseCount();
   }
 
   /**
-   * Creates a client, which connects on first use. The settings are read again for each replacement
-   * client, so that the replacement can bootstrap from broker addresses that were discovered in the
-   * meantime.
+   * Creates a client, which connects on first use.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
   public static ReconnectingAdmin create(
-      Supplier<Map<String, Object>> settings, Duration requestTimeout) {
+      Supplier<Admin> clientFactory, LongSupplier credentialsVersion, Duration requestTimeout) {
     try {
       return new ReconnectingAdmin(
-          () -> Admin.create(settings.get()),
+          clientFactory,
+          credentialsVersion,
           ClientTimeouts.perBrokerTimeout(requestTimeout),
           new RetryPolicy(requestTimeout).limit(),
           System::nanoTime);
@@ -124,7 +131,12 @@ public final class ReconnectingAdmin implements AutoCloseable {
               || now - replacedClients.peek().atNanos() > callTimeoutNanos)) {
         clientsToClose.add(replacedClients.remove().admin());
       }
-      shouldReplace = isUnresponsive(now) && !replacementInProgress && !closed;
+      long version = credentialsVersion.getAsLong();
+      shouldReplace =
+          (isUnresponsive(now) || version != seenCredentialsVersion)
+              && !replacementInProgress
+              && !closed;
+      seenCredentialsVersion = version;
       replacementInProgress |= shouldReplace;
     }
     clientsToClose.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));

@@ -21,6 +21,16 @@ enum KafkaMetric implements Metric {
       Kind.GAUGE,
       "How far back retried commits are recognized by their request ID. It falls below `whence.groups.request-window` when memory is short.",
       "source"),
+  CERTIFICATE_EXPIRES_SECONDS(
+      "whence.kafka.client.certificate.expires.seconds",
+      Kind.GAUGE,
+      "Time to the earliest expiry in the Kafka client's certificate chain; negative once expired, `NaN` without one.",
+      "source"),
+  RELOAD_FAILING(
+      "whence.kafka.client.reload.failing",
+      Kind.GAUGE,
+      "1 while the Kafka client's files are unusable and earlier credentials are in use; otherwise 0.",
+      "source"),
   TOPICS("whence.kafka.topics", Kind.GAUGE, "Topics served, indexed or not.", "source"),
   PARTITIONS("whence.kafka.partitions", Kind.GAUGE, "Followed partitions.", "source"),
   CAUGHT_UP_PARTITIONS(

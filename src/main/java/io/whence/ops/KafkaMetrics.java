@@ -4,12 +4,14 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Node;
+import io.whence.kafka.connection.ClientCredentials;
 import io.whence.source.DownloadPurpose;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.kafka.KafkaEvents;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +76,24 @@ public class KafkaMetrics {
                 source,
                 health,
                 partitions -> msOrNaN(partitions.compactionCheckAgeMs()) / 1000));
+    return () -> gauges.forEach(registry::remove);
+  }
+
+  /** Registers the gauges of a source's credentials, and returns a task that removes them. */
+  public Runnable registerCredentialGauges(
+      String source, ClientCredentials credentials, InstantSource clock) {
+    List<Meter> gauges =
+        List.of(
+            KafkaMetric.CERTIFICATE_EXPIRES_SECONDS.gauge(
+                registry,
+                () ->
+                    credentials
+                        .certificateExpiry()
+                        .map(expiry -> (expiry.toEpochMilli() - clock.millis()) / 1000.0)
+                        .orElse(Double.NaN),
+                source),
+            KafkaMetric.RELOAD_FAILING.gauge(
+                registry, () -> credentials.isReloadFailing() ? 1 : 0, source));
     return () -> gauges.forEach(registry::remove);
   }
 

@@ -136,7 +136,7 @@ class FrameworkRules {
           .that()
           .resideInAnyPackage(KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
           .and()
-          .resideOutsideOfPackages(CLIENT, PROTOCOL)
+          .resideOutsideOfPackages(CLIENT, PROTOCOL, "io.whence.kafka.connection")
           .should()
           .dependOnClassesThat(
               resideInAPackage(KAFKA)

@@ -52,7 +52,8 @@ class LayerRules {
       source.embedded: source
       source.archive: source log.archive
       kafka: model text
-      kafka.client: kafka
+      kafka.connection: kafka
+      kafka.client: kafka.connection
       kafka.protocol.fetch: kafka.client record
       kafka.protocol.logend: kafka.client
       kafka.protocol.lookup: kafka.client remote
@@ -61,7 +62,7 @@ class LayerRules {
       kafka.protocol.read: kafka.client log
       source.kafka.replica: source kafka.protocol.fetch kafka.protocol.logend log.follower
       source.kafka.index: source.kafka.replica
-      source.kafka.membership: cluster kafka log.file
+      source.kafka.membership: cluster kafka.connection log.file
       source.kafka.write: source.kafka.replica kafka.protocol.produce
       source.kafka.admin: source.kafka.replica
       source.kafka.compaction: source.kafka.admin

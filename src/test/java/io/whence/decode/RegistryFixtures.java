@@ -32,7 +32,7 @@ public record RegistryFixtures(List<Sample> records, Map<String, JsonObject> sch
           .toList();
     }
 
-    Optional<Decoded> decode(RecordDecoder decoder) {
+    public Optional<Decoded> decode(RecordDecoder decoder) {
       return key
           ? decoder.decodeKey(name, bytes(), recordHeaders())
           : decoder.decodeValue(name, bytes(), recordHeaders());

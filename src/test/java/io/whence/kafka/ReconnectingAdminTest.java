@@ -22,10 +22,12 @@ class ReconnectingAdminTest {
 
   private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 5_000_000_000L);
   private final List<FakeAdmin> clients = new ArrayList<>();
+  private final AtomicLong credentialsVersion = new AtomicLong();
   private boolean canConnect = true;
   private Runnable onCreate = () -> {};
   private final ReconnectingAdmin admin =
-      new ReconnectingAdmin(this::client, RESPONSE_TIMEOUT, REQUEST_TIMEOUT, nanos::get);
+      new ReconnectingAdmin(
+          this::client, credentialsVersion::get, RESPONSE_TIMEOUT, REQUEST_TIMEOUT, nanos::get);
 
   @Test
   void regularResponses_clientIsNotReplaced() {
@@ -48,6 +50,15 @@ class ReconnectingAdminTest {
     advance(Duration.ofNanos(1));
     call();
     assertThat(clients).extracting(client -> client.calls).containsExactly(2, 1);
+  }
+
+  @Test
+  void newCredentials_replaceTheClientOnce() {
+    call();
+    credentialsVersion.incrementAndGet();
+    call();
+    call();
+    assertThat(clients).extracting(client -> client.calls).containsExactly(1, 2);
   }
 
   @Test

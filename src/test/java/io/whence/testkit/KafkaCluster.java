@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -40,10 +41,16 @@ public final class KafkaCluster implements AutoCloseable {
 
   /** Starts a cluster whose brokers have consecutive ids from 2. */
   public static KafkaCluster start(List<Integer> brokerIds, Map<String, String> overrides) {
+    return start(brokerIds, overrides, id -> "");
+  }
+
+  /** Also appends to each broker's listeners, for example {@code ",SSL://127.0.0.1:9093"}. */
+  public static KafkaCluster start(
+      List<Integer> brokerIds, Map<String, String> overrides, IntFunction<String> moreListeners) {
     KafkaCluster cluster = new KafkaCluster(Directories.temporary("whence-cluster"), brokerIds);
     try {
       cluster.startController(overrides);
-      brokerIds.forEach(id -> cluster.startBroker(id, overrides));
+      brokerIds.forEach(id -> cluster.startBroker(id, overrides, moreListeners.apply(id)));
     } catch (IllegalStateException e) {
       cluster.close();
       throw e;
@@ -109,7 +116,7 @@ public final class KafkaCluster implements AutoCloseable {
             }));
   }
 
-  private void startBroker(int id, Map<String, String> overrides) {
+  private void startBroker(int id, Map<String, String> overrides, String moreListeners) {
     String voter = CONTROLLER_ID + "@" + nodes.get(0).controllerAddress();
     nodes.add(
         KafkaBroker.start(
@@ -119,7 +126,9 @@ public final class KafkaCluster implements AutoCloseable {
               all.put("process.roles", "broker");
               all.put("broker.rack", "rack-" + id);
               all.put("controller.quorum.voters", voter);
-              all.put("listeners", "PLAINTEXT://127.0.0.1:" + settings.clientPort());
+              all.put(
+                  "listeners", "PLAINTEXT://127.0.0.1:" + settings.clientPort() + moreListeners);
+              all.putIfAbsent("advertised.listeners", all.get("listeners"));
               return all;
             }));
   }

@@ -49,7 +49,6 @@ final class LocalKafka implements LocalSource {
   private static final int MAX_LISTING_ATTEMPTS = 5;
 
   private static final int MAX_REQUEST_IDS = 100;
-  private static final long SMALL_HEAP_BYTES = 640L << 20;
 
   private final String name;
   private final Consumer<String> warnings;
@@ -86,7 +85,7 @@ final class LocalKafka implements LocalSource {
   public OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads)
       throws InterruptedException {
     KafkaClassLoading.await();
-    probeIfHeapIsSmall();
+
     try {
       KafkaSource opened = openSource(topics, threads, 1);
       if (withGroups) {
@@ -175,21 +174,6 @@ final class LocalKafka implements LocalSource {
 
   private Optional<BrokerUnreachableException> diagnose(boolean timedOut) {
     return new ConnectionDiagnosis(bootstrap, settings.get()).run(timedOut, () -> false).failure();
-  }
-
-  /**
-   * Checks the connection in advance if the heap is small. A plaintext Kafka client that reaches a
-   * TLS listener interprets the TLS alert as the size of a 336 MiB response, and would run out of
-   * memory.
-   */
-  private void probeIfHeapIsSmall() {
-    if (Runtime.getRuntime().maxMemory() < SMALL_HEAP_BYTES
-        && ClientSecurity.protocol(settings.get()).equals("PLAINTEXT")) {
-      Optional<BrokerUnreachableException> failure = diagnose(false);
-      if (failure.isPresent()) {
-        throw failure.get();
-      }
-    }
   }
 
   @Override

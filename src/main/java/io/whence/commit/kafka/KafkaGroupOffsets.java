@@ -205,7 +205,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private static ReconnectingAdmin admin(
       KafkaGroupOptions options, ClientFactory clients, String role) {
     try {
-      return ReconnectingAdmin.create(
+      return clients.admin(
           () -> clients.withKnownBrokers(ClientSettings.admin(options, role)),
           options.requestTimeout());
     } catch (IllegalArgumentException e) {

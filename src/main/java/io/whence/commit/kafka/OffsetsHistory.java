@@ -5,6 +5,7 @@ import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.connection.KafkaClients;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.KafkaWait;
@@ -25,7 +26,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Reads a group's offset history from the offsets topic with a temporary consumer. Like the
@@ -76,8 +76,7 @@ final class OffsetsHistory {
           MAX_READERS + " commit history reads are in progress; retry later");
     }
     try (KafkaWait unused = KafkaWait.begin()) {
-      KafkaConsumer<byte[], byte[]> consumer =
-          new KafkaConsumer<>(settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+      KafkaConsumer<byte[], byte[]> consumer = KafkaClients.consumer(settings());
       try {
         return read(consumer, group, limit, cancellation);
       } finally {

@@ -62,6 +62,7 @@ public final class BrokerClient implements AutoCloseable {
   private final NetworkClient client;
   private final long openedMs;
   private long lastPollMs;
+  private long seenCredentialsVersion;
 
   BrokerClient(Connector connector, ClientFactory factory, Runnable onMetadataRequest) {
     this.connector = connector;
@@ -70,6 +71,7 @@ public final class BrokerClient implements AutoCloseable {
     time = connector.time();
     openedMs = time.milliseconds();
     lastPollMs = openedMs;
+    seenCredentialsVersion = connector.credentialsVersion();
     maxIdleMs = config.getLong(CONNECTIONS_MAX_IDLE_MS_CONFIG);
     String clientId = config.getString(CLIENT_ID_CONFIG);
     LogContext log = new LogContext("[" + clientId + "] ");
@@ -208,6 +210,7 @@ public final class BrokerClient implements AutoCloseable {
 
   /** Waits for responses and runs their handlers. */
   public void poll(long timeoutMs) {
+    forgetReplacedLogins();
     closeExpiredConnections();
     // NetworkClient can resolve them in the background, which does not wake up its poll.
     boolean resolving =
@@ -232,11 +235,36 @@ public final class BrokerClient implements AutoCloseable {
    * Returns the authentication failure of the last login to a broker, if that login was rejected.
    */
   public Optional<AuthenticationException> loginFailure(Node broker) {
+    forgetReplacedLogins();
     return Optional.ofNullable(client.authenticationException(broker));
   }
 
   /** Returns and clears any authentication failure that occurred since the last call. */
   public Optional<AuthenticationException> getAndClearLoginFailure() {
+    forgetReplacedLogins();
+    return takeMetadataFailure();
+  }
+
+  /** Returns a number that changes when the credentials do. Cheap, and safe on any thread. */
+  public long credentialsVersion() {
+    return connector.credentialsVersion();
+  }
+
+  /** Clears the failures of earlier credentials, which Kafka's client keeps until it reconnects. */
+  private void forgetReplacedLogins() {
+    long version = credentialsVersion();
+    if (version != seenCredentialsVersion) {
+      seenCredentialsVersion = version;
+      takeMetadataFailure();
+      for (Node broker : metadata.fetch().nodes()) {
+        if (client.authenticationException(broker) != null) {
+          client.close(broker.idString());
+        }
+      }
+    }
+  }
+
+  private Optional<AuthenticationException> takeMetadataFailure() {
     try {
       metadata.maybeThrowAnyException();
     } catch (AuthenticationException e) {
@@ -262,6 +290,7 @@ public final class BrokerClient implements AutoCloseable {
 
   /** Like {@link #throwIfLoginRejected()}, but checks only the last login to the given broker. */
   public void throwIfLoginRejected(Node broker) {
+    forgetReplacedLogins();
     AuthenticationException failure = client.authenticationException(broker);
     if (failure != null) {
       throw connector.onLoginRejected(failure);

@@ -1,7 +1,10 @@
 package io.whence.kafka.client;
 
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicObserver;
+import io.whence.kafka.connection.ClientCredentials;
+import io.whence.kafka.connection.KafkaClients;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -22,6 +26,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures the clients that connect to one Kafka cluster. It caches some of the broker addresses
@@ -51,6 +56,7 @@ public final class ClientFactory {
 
   private final Map<String, Object> operatorSettings;
   private final Network network;
+  private final @Nullable ClientCredentials credentials;
   private volatile List<InetSocketAddress> knownBrokers = List.of();
   private volatile TopicObserver observer = (topic, id, partitionCount) -> {};
 
@@ -68,6 +74,7 @@ public final class ClientFactory {
   ClientFactory(Map<String, ?> settings, Network network) {
     this.operatorSettings = Map.copyOf(settings);
     this.network = network;
+    this.credentials = ClientCredentials.of(settings).orElse(null);
   }
 
   /**
@@ -157,6 +164,21 @@ public final class ClientFactory {
 
   Network network() {
     return network;
+  }
+
+  long credentialsVersion() {
+    return credentials == null ? 0 : credentials.version();
+  }
+
+  /**
+   * Creates an admin client. The settings are read again for each replacement client, so that it
+   * can bootstrap from brokers that were discovered in the meantime.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  public ReconnectingAdmin admin(Supplier<Map<String, Object>> settings, Duration requestTimeout) {
+    return ReconnectingAdmin.create(
+        () -> KafkaClients.admin(settings.get()), this::credentialsVersion, requestTimeout);
   }
 
   /**

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the {@link BrokerClient}s for one purpose, such as lookups or commits. After a rejected
  * login, {@link #open} fails for a backoff period, because repeated login attempts can lock an
- * account. Thread-safe.
+ * account. New credentials end the backoff. Thread-safe.
  */
 public final class Connector {
   /**
@@ -24,7 +24,10 @@ public final class Connector {
   private volatile @Nullable Rejection rejection;
 
   private record Rejection(
-      AuthenticationException failure, int consecutiveFailures, long untilMs) {}
+      AuthenticationException failure,
+      int consecutiveFailures,
+      long untilMs,
+      long credentialsVersion) {}
 
   Connector(ClientFactory factory, AbstractConfig config) {
     this.factory = factory;
@@ -54,22 +57,35 @@ public final class Connector {
 
   /** Like {@link #open()}, with a callback for each Metadata request. */
   public BrokerClient open(Runnable onMetadataRequest) {
-    Rejection lastRejection = rejection;
+    Rejection lastRejection = currentRejection();
     if (lastRejection != null && time().milliseconds() < lastRejection.untilMs()) {
       throw lastRejection.failure();
     }
     return new BrokerClient(this, factory, onMetadataRequest);
   }
 
+  /** Returns a number that changes when the credentials do. Does not block. */
+  public long credentialsVersion() {
+    return factory.credentialsVersion();
+  }
+
+  private @Nullable Rejection currentRejection() {
+    Rejection last = rejection;
+    return last != null && last.credentialsVersion() == credentialsVersion() ? last : null;
+  }
+
   /** Records a rejected login and starts a backoff. Failures during a backoff do not extend it. */
   synchronized AuthenticationException onLoginRejected(AuthenticationException failure) {
-    Rejection lastRejection = rejection;
+    Rejection lastRejection = currentRejection();
     long nowMs = time().milliseconds();
     if (lastRejection == null || nowMs >= lastRejection.untilMs()) {
       int previousFailures = lastRejection == null ? 0 : lastRejection.consecutiveFailures();
       rejection =
           new Rejection(
-              failure, previousFailures + 1, nowMs + LOGIN_BACKOFF.backoff(previousFailures));
+              failure,
+              previousFailures + 1,
+              nowMs + LOGIN_BACKOFF.backoff(previousFailures),
+              credentialsVersion());
     }
     return failure;
   }

@@ -1,7 +1,7 @@
 package io.whence.kafka.client;
 
+import io.whence.kafka.connection.KafkaClients;
 import java.util.Map;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.metrics.Metrics;
@@ -18,11 +18,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
 interface Network {
   Network TCP =
       new Network() {
-        /**
-         * The response size limit, which is larger than any record batch. The limit also protects
-         * against connecting to an HTTP server by mistake, because the first four bytes of its
-         * response ("HTTP") would be read as a size of over 1 GiB.
-         */
+        /** The response size limit, which is larger than any record batch. */
         private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
         @Override
@@ -40,7 +36,7 @@ interface Network {
               "whence",
               Map.of(),
               false,
-              ClientUtils.createChannelBuilder(config, Time.SYSTEM, log),
+              KafkaClients.channels(config),
               log);
         }
       };

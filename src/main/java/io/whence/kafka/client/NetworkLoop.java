@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * An I/O thread with its own broker connections. Callers submit work items of type {@code T}. The
  * thread passes them in submission order to a {@link Session}, which turns them into Kafka
  * requests. The thread starts on demand and exits when idle. If the whole client fails, for example
- * after a rejected login, all pending work fails and new work is rejected for a backoff period.
- * Thread-safe.
+ * after a rejected login, all pending work fails and new work is rejected for a backoff period,
+ * which new credentials end. Thread-safe.
  */
 public final class NetworkLoop<T> implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger(NetworkLoop.class);
@@ -55,6 +55,9 @@ public final class NetworkLoop<T> implements AutoCloseable {
 
   @GuardedBy("this")
   private long rejectUntilMs;
+
+  @GuardedBy("this")
+  private long failedCredentialsVersion;
 
   /**
    * Turns work items into Kafka requests and tracks their progress. A new session is created each
@@ -118,7 +121,9 @@ public final class NetworkLoop<T> implements AutoCloseable {
       if (task != null || pendingWork.isEmpty()) {
         return;
       }
-      if (!closed && nowMs() >= rejectUntilMs) {
+      if (!closed
+          && (nowMs() >= rejectUntilMs
+              || connector.credentialsVersion() != failedCredentialsVersion)) {
         task = new BackgroundTask(threads, this::run);
         task.start();
         return;
@@ -137,6 +142,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
   private void run() {
     Session<T> session = null;
     KafkaFault failure = null;
+    long credentialsVersion = connector.credentialsVersion();
     try (BrokerClient brokerClient = connector.open()) {
       LeaderRouter router = new LeaderRouter(brokerClient, timeoutMs);
       session = sessionFactory.apply(router);
@@ -154,6 +160,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
       task = null;
       if (failure != null) {
         lastFailure = failure;
+        failedCredentialsVersion = credentialsVersion;
         rejectUntilMs = nowMs() + FAILURE_BACKOFF_MS;
       }
     }

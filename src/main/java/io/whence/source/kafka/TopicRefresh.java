@@ -1,7 +1,9 @@
 package io.whence.source.kafka;
 
+import com.google.common.collect.Maps;
 import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.KafkaFailureText;
+import io.whence.kafka.connection.ClientCredentials;
 import io.whence.kafka.protocol.probe.BootstrapProbe;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
@@ -88,6 +90,8 @@ final class TopicRefresh implements AutoCloseable {
 
   /** Starts the refresh on a dedicated thread, because opening the replicas can take minutes. */
   void start() {
+    ClientCredentials.of(options.client())
+        .ifPresent(credentials -> credentials.onChange(task::wakeUp));
     task.start();
   }
 
@@ -163,12 +167,17 @@ final class TopicRefresh implements AutoCloseable {
       return "check the brokers at " + servers;
     }
     // A command without a server runs its own diagnosis.
-    List<String> hung =
+    Map<String, BootstrapProbe.Result> probes =
         accessDenied || listsOnce() || task.isStopped()
-            ? List.of()
-            : BootstrapProbe.hungServers(options.client(), PROBE_TIMEOUT);
+            ? Map.of()
+            : BootstrapProbe.runAll(options.client(), PROBE_TIMEOUT);
+    Set<String> hung = Maps.filterValues(probes, BootstrapProbe.Result::isHung).keySet();
+    StringBuilder findings = new StringBuilder();
+    probes.forEach(
+        (server, probe) ->
+            probe.problem().ifPresent(text -> findings.append("; " + server + " " + text)));
     return hung.isEmpty()
-        ? "check the connection and security settings for " + servers
+        ? "check the connection and security settings for " + servers + findings
         : "Kafka at %s does not respond; check that broker and the network path to it"
             .formatted(String.join(",", hung));
   }

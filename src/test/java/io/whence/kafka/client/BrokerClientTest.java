@@ -2,18 +2,25 @@ package io.whence.kafka.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.connection.ClientCredentials;
+import io.whence.testkit.MountedSecret;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BrokerClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -162,5 +169,30 @@ class BrokerClientTest {
     broker.recover();
     cluster.advance(Duration.ofSeconds(1));
     assertThat(callOnNewClient().hasResponse()).isTrue();
+  }
+
+  @Test
+  void newCredentials_endTheBackoffAndClearRejections(@TempDir Path directory) throws IOException {
+    MountedSecret secret = new MountedSecret(directory);
+    secret.put("client.properties", "plugin.secret=old").publish();
+    try (ClientCredentials credentials = secret.credentials("127.0.0.1:9000")) {
+      Connector rotating = cluster.clients(credentials.settings()).connector("test", TIMEOUT);
+      broker.rejectLogins();
+      try (BrokerClient client = rotating.open()) {
+        assertThatThrownBy(() -> call(client)).isInstanceOf(AuthenticationException.class);
+        assertThatThrownBy(rotating::open).isInstanceOf(AuthenticationException.class);
+        Node rejecting = client.metadata().fetch().nodes().get(0);
+        assertThat(client.loginFailure(rejecting)).isPresent();
+
+        broker.recover();
+        secret.put("client.properties", "plugin.secret=new").publish();
+        await().until(() -> client.credentialsVersion() == 1);
+
+        assertThat(client.loginFailure(rejecting)).isEmpty();
+      }
+      try (BrokerClient client = rotating.open()) {
+        assertThat(call(client).hasResponse()).isTrue();
+      }
+    }
   }
 }

@@ -63,6 +63,7 @@ final class BrokerFetchSession {
 
   private int failures;
   private int loginFailures;
+  private long rejectedCredentialsVersion;
   private boolean connectionFailureHandled;
   private boolean sessionClosed;
 
@@ -134,7 +135,11 @@ final class BrokerFetchSession {
     if (inFlight != null || pendingDeliveries > 1) {
       return NO_TIMEOUT_MS;
     }
-    long backoffMs = schedule.remainingBackoffMs(nowMs);
+    if (loginFailures > 0 && rejectedCredentialsVersion != client.credentialsVersion()) {
+      loginFailures = 0;
+      schedule.backOffUntil(nowMs);
+    }
+    long backoffMs = backoffMs(nowMs);
     if (backoffMs > 0) {
       return backoffMs;
     }
@@ -158,7 +163,14 @@ final class BrokerFetchSession {
     }
     // Check again soon, because the connection attempt may be held up by a slow metadata update.
     long delay = Math.min(CONNECT_POLL_MS, client.delayMs(node));
-    return Math.max(delay, schedule.remainingBackoffMs(nowMs));
+    return Math.max(delay, backoffMs(nowMs));
+  }
+
+  private long backoffMs(long nowMs) {
+    long remainingMs = schedule.remainingBackoffMs(nowMs);
+    return loginFailures > 0
+        ? Math.min(remainingMs, FetchBackoff.CREDENTIALS_POLL_MS)
+        : remainingMs;
   }
 
   private long nextDueMs(long nowMs) {
@@ -223,6 +235,7 @@ final class BrokerFetchSession {
 
   private void loginRejected(AuthenticationException rejection, long nowMs) {
     schedule.backOffUntil(nowMs + context.limits().backoff().loginMillis(++loginFailures));
+    rejectedCredentialsVersion = client.credentialsVersion();
     fail(
         ErrorReason.NOT_AUTHORIZED,
         brokerName() + " failed to authenticate this server: " + rejection.getMessage());

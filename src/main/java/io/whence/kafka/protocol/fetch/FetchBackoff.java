@@ -44,6 +44,9 @@ public record FetchBackoff(Duration initialDelay, Duration maxDelay, Duration au
             .backoff(retry - 1L);
   }
 
+  /** How often a login backoff checks for new credentials, which end it. */
+  static final long CREDENTIALS_POLL_MS = 100;
+
   /** Returns the delay after the given number of consecutive rejected logins. */
   long loginMillis(int rejections) {
     return Math.min(Connector.LOGIN_BACKOFF.backoff(rejections - 1L), authFailureDelay.toMillis());

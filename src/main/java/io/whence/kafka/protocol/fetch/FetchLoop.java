@@ -32,6 +32,7 @@ final class FetchLoop implements Runnable {
   private long resumeNanos;
   private int failures;
   private int loginFailures;
+  private long rejectedCredentialsVersion;
 
   FetchLoop(FetcherContext context) {
     this.context = context;
@@ -101,10 +102,16 @@ final class FetchLoop implements Runnable {
     try {
       signalled = false;
       context.inbox().run();
+      if (loginFailures > 0
+          && rejectedCredentialsVersion != context.connector().credentialsVersion()) {
+        loginFailures = 0;
+        pause(0);
+      }
       long pauseNanos = resumeNanos - context.nanos();
       BrokerClient current = client;
       if (pauseNanos > 0) {
-        sleep(Math.max(1, TimeUnit.NANOSECONDS.toMillis(pauseNanos)));
+        long pauseMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(pauseNanos));
+        sleep(loginFailures > 0 ? Math.min(pauseMs, FetchBackoff.CREDENTIALS_POLL_MS) : pauseMs);
       } else if (current == null) {
         client = context.connector().open(() -> context.events().metadataRequested(context.name()));
       } else {
@@ -146,6 +153,7 @@ final class FetchLoop implements Runnable {
     } else if (rejection.isPresent()) {
       // Back off, because repeated login attempts can lock an account.
       pause(context.limits().backoff().loginMillis(++loginFailures));
+      rejectedCredentialsVersion = current.credentialsVersion();
       String message = "authentication with the cluster failed: " + rejection.get().getMessage();
       assignment.report(new KafkaFault(ErrorReason.NOT_AUTHORIZED, message));
     }

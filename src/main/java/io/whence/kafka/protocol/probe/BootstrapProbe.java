@@ -2,14 +2,15 @@ package io.whence.kafka.protocol.probe;
 
 import io.whence.kafka.ClientSecurity;
 import io.whence.kafka.client.ProtocolVersions;
+import io.whence.kafka.connection.KafkaClients;
 import io.whence.model.FailureText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -40,10 +41,6 @@ public final class BootstrapProbe {
   private static final String CONNECTION_ID = "0";
   private static final int MAX_PROBED_SERVERS = 3;
 
-  /**
-   * The response size limit. A TLS listener replies to a plaintext request with a TLS alert, whose
-   * first bytes look like a response size of 336 MiB. The limit rejects such a reply too.
-   */
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   /**
@@ -86,7 +83,7 @@ public final class BootstrapProbe {
                 "whence-probe",
                 Map.of(),
                 false,
-                ClientUtils.createChannelBuilder(new AdminClientConfig(settings), Time.SYSTEM, log),
+                KafkaClients.channels(new AdminClientConfig(settings)),
                 log)) {
       int buffer = Selectable.USE_DEFAULT_BUFFER_SIZE;
       selector.connect(CONNECTION_ID, new InetSocketAddress(host, port), buffer, buffer);
@@ -100,21 +97,19 @@ public final class BootstrapProbe {
     }
   }
 
-  /** Returns those of the first bootstrap servers that neither respond nor close a connection. */
-  public static List<String> hungServers(Map<String, Object> settings, Duration timeout) {
+  /** Probes the first bootstrap servers, and returns the results by address. */
+  public static Map<String, Result> runAll(Map<String, Object> settings, Duration timeout) {
     String key = AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG;
-    return ((List<?>) ConfigDef.parseType(key, settings.getOrDefault(key, ""), ConfigDef.Type.LIST))
-        .stream()
-            .map(String::valueOf)
-            .limit(MAX_PROBED_SERVERS)
-            .filter(server -> isHung(settings, server, timeout))
-            .toList();
-  }
-
-  private static boolean isHung(Map<String, Object> settings, String server, Duration timeout) {
-    String host = Utils.getHost(server);
-    Integer port = Utils.getPort(server);
-    return host != null && port != null && run(settings, host, port, timeout).isHung();
+    Map<String, Result> results = new LinkedHashMap<>();
+    for (Object server :
+        (List<?>) ConfigDef.parseType(key, settings.getOrDefault(key, ""), ConfigDef.Type.LIST)) {
+      String host = Utils.getHost(server.toString());
+      Integer port = Utils.getPort(server.toString());
+      if (host != null && port != null && results.size() < MAX_PROBED_SERVERS) {
+        results.put(server.toString(), run(settings, host, port, timeout));
+      }
+    }
+    return results;
   }
 
   private Result probe() throws IOException {

@@ -69,9 +69,7 @@ public final class KafkaAdmin implements Leaders, AutoCloseable {
   public KafkaAdmin(ClientFactory clients, Duration requestTimeout) {
     this.clients = clients;
     timeoutMs = Math.toIntExact(requestTimeout.toMillis());
-    admin =
-        ReconnectingAdmin.create(
-            () -> settings(clients.settings(), requestTimeout), requestTimeout);
+    admin = clients.admin(() -> settings(clients.settings(), requestTimeout), requestTimeout);
   }
 
   /** Adds default timeouts to the operator's settings. */

@@ -4,6 +4,8 @@ import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFailureText;
+import io.whence.kafka.connection.ClientCredentials;
+import io.whence.kafka.connection.KafkaClients;
 import io.whence.model.Durations;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,7 +21,6 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.InvalidSessionTimeoutException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Runs this node's consumer in the consumer group that tracks the nodes of a Whence cluster. It
@@ -77,7 +78,6 @@ final class GroupSession {
     ClientTimeouts.addDefaults(settings, client, sessionTimeout);
     settings.putAll(client);
     settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-    settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "classic");
     settings.put(
         ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, List.of(RosterAssignor.class));
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
@@ -92,6 +92,8 @@ final class GroupSession {
   }
 
   void run(BackgroundTask task) throws InterruptedException {
+    ClientCredentials.of(clientSettings.get())
+        .ifPresent(credentials -> credentials.onChange(task::wakeUp));
     long delayMs = RETRY_MS;
     do {
       try {
@@ -104,8 +106,7 @@ final class GroupSession {
   }
 
   private void participate(BackgroundTask task) {
-    var consumer =
-        new KafkaConsumer<>(settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    var consumer = KafkaClients.consumer(settings());
     try {
       consumer.subscribe(NO_TOPICS);
       poll(consumer, task);

@@ -58,7 +58,7 @@ class RecreatedTopicIT {
   static void start() {
     broker = SharedBroker.borrow();
     admin = broker.admin();
-    writerAdmin = ReconnectingAdmin.create(RecreatedTopicIT::settings, TIMEOUT);
+    writerAdmin = new ClientFactory(Map.of()).admin(RecreatedTopicIT::settings, TIMEOUT);
   }
 
   @AfterAll
@@ -133,8 +133,8 @@ class RecreatedTopicIT {
                 Errors.REQUEST_TIMED_OUT.exception());
     try (ServiceRelay relay = new ServiceRelay(profile, broker);
         ReconnectingAdmin relayed =
-            ReconnectingAdmin.create(
-                () -> Map.of("bootstrap.servers", relay.bootstrapServers()), TIMEOUT)) {
+            new ClientFactory(Map.of())
+                .admin(() -> Map.of("bootstrap.servers", relay.bootstrapServers()), TIMEOUT)) {
       TopicAdmin topics = new TopicAdmin(relayed, new RetryPolicy(TIMEOUT));
 
       assertThat(topics.currentId("slow", Deadline.in(TIMEOUT))).contains(topic.id());
