@@ -794,6 +794,7 @@ type CommitOffsetRequest struct {
 	// server and until it restarts. In cluster mode it holds on every node, and the key makes even a
 	// commit without guards a Kafka transaction. Transient failures are not cached: a retry executes
 	// entries with a retriable error and groups that failed as a whole again. Empty: no deduplication.
+	// The default window is 15 minutes, or at least one minute if the server is short of memory.
 	RequestId string `protobuf:"bytes,4,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	// Commits all entries or none. All entries must belong to one group.
 	Atomic bool `protobuf:"varint,5,opt,name=atomic,proto3" json:"atomic,omitempty"`

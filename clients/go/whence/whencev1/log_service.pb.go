@@ -3135,7 +3135,7 @@ type ReadRequest struct {
 	MaxRecords *int32 `protobuf:"varint,5,opt,name=max_records,json=maxRecords,proto3,oneof" json:"max_records,omitempty"`
 	// The maximum total size of keys, values and headers, 1 byte to 16 MiB. Default: 1 MiB. The first
 	// record is returned even if it is larger. The call fails with UNSUPPORTED if the server lacks
-	// the memory for that record.
+	// the memory for that record. A server with a small heap returns smaller pages.
 	MaxBytes *int32 `protobuf:"varint,6,opt,name=max_bytes,json=maxBytes,proto3,oneof" json:"max_bytes,omitempty"`
 	// The isolation level. Default: read uncommitted.
 	IsolationLevel IsolationLevel `protobuf:"varint,7,opt,name=isolation_level,json=isolationLevel,proto3,enum=whence.v1.IsolationLevel" json:"isolation_level,omitempty"`
