@@ -30,10 +30,6 @@ final class SchemaCache {
 
   private static final Duration FAILURE_LIFETIME = Duration.ofSeconds(10);
 
-  /**
-   * A fixed weight added to each entry's text length, so that the cache holds at most 2,048
-   * schemas.
-   */
   // Estimates of a parsed schema's heap.
   private static final int ENTRY_BYTES = 2 << 10;
 

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
+import io.whence.model.HeapShare;
 import java.io.IOException;
 
 /**
@@ -12,11 +13,13 @@ import java.io.IOException;
  * memory use. Not thread-safe.
  */
 final class MessageCount {
+  private static final int MESSAGE_BYTES = 160;
+
   /**
-   * The maximum number of nested messages. A request within the limits in {@code CallLimits} always
-   * stays below this maximum.
+   * The maximum number of nested messages. A request within the limits in {@code CallLimits} stays
+   * below it, unless the heap is too small to parse that request.
    */
-  static final int LIMIT = 250_000;
+  static final int LIMIT = Math.max(1 << 16, HeapShare.CALLS.capacity(MESSAGE_BYTES, 250_000));
 
   private static final int MAX_DEPTH = 32;
 

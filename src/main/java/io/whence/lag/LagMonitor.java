@@ -24,12 +24,6 @@ public final class LagMonitor {
   private static final int MAX_PARTITIONS =
       capacity(HeapShare.LAG_SAMPLES.bytes(), LagForecaster.PARTITION_BYTES);
 
-  /**
-   * The calls' samples use half of their share, and the caches of a source without polls the rest.
-   */
-  private static final int MAX_CALLED_PARTITIONS =
-      capacity(HeapShare.LAG_CALLS.bytes() / 2, LagForecaster.PARTITION_BYTES);
-
   private final InstantSource clock;
   private final AllowedDelays delays;
   private final UnreadCache cache;
@@ -38,8 +32,9 @@ public final class LagMonitor {
   private final SegmentAges segmentAges = new SegmentAges();
   private final AbortedTails abortedTails;
   private final LagHistory history;
+  private final int maxCalledPartitions;
   private volatile LagForecaster polls = new LagForecaster(MAX_PARTITIONS);
-  private volatile LagForecaster calls = new LagForecaster(MAX_CALLED_PARTITIONS);
+  private volatile LagForecaster calls;
   private long lastMs;
 
   public LagMonitor(InstantSource clock, AllowedDelays delays) {
@@ -49,6 +44,7 @@ public final class LagMonitor {
   LagMonitor(InstantSource clock, AllowedDelays delays, boolean isPolled) {
     this.clock = clock;
     this.delays = delays;
+    // Without polls, the samples get half of the smaller share, and each cache a quarter.
     long unpolledBytes = HeapShare.LAG_CALLS.bytes() / 4;
     long timestampBytes = isPolled ? HeapShare.LAG_TIMESTAMPS.bytes() : unpolledBytes;
     long historyBytes = isPolled ? HeapShare.LAG_HISTORY.bytes() : unpolledBytes;
@@ -57,7 +53,10 @@ public final class LagMonitor {
             capacity(timestampBytes / 3 * 2, UnreadCache.ENTRY_BYTES),
             Math.min(32 << 20, timestampBytes / 3));
     history = new LagHistory(capacity(historyBytes, LagHistory.SERIES_BYTES));
-    abortedTails = new AbortedTails(isPolled ? MAX_PARTITIONS : MAX_CALLED_PARTITIONS);
+    maxCalledPartitions =
+        isPolled ? MAX_PARTITIONS : capacity(2 * unpolledBytes, LagForecaster.PARTITION_BYTES);
+    calls = new LagForecaster(maxCalledPartitions);
+    abortedTails = new AbortedTails(maxCalledPartitions);
   }
 
   private static int capacity(long bytes, int entryBytes) {
@@ -69,7 +68,7 @@ public final class LagMonitor {
     long nowMs = clock.millis();
     if (lastMs - nowMs > PartitionProgress.MIN_STALL_MS) {
       polls = new LagForecaster(MAX_PARTITIONS);
-      calls = new LagForecaster(MAX_CALLED_PARTITIONS);
+      calls = new LagForecaster(maxCalledPartitions);
     }
     lastMs = nowMs;
     return nowMs;

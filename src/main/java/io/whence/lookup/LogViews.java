@@ -192,6 +192,24 @@ final class LogViews {
         new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, prefixMaxTimestampMs));
   }
 
+  /**
+   * Switches a partition to the brokers if its replica's files failed a search, and returns whether
+   * it did.
+   */
+  boolean bypassUnreadableReplica(TopicPartition partition, WhenceException failure) {
+    ErrorReason reason = failure.reason();
+    if ((reason != ErrorReason.STORAGE_ERROR && reason != ErrorReason.DAMAGED_LOG)
+        || !reads.canFallBack()
+        || missingReplicas.putIfAbsent(partition, failure) != null) {
+      return false;
+    }
+    for (IsolationLevel isolation : IsolationLevel.values()) {
+      Key key = new Key(partition, isolation);
+      storeRemoteView(key, null, new RemoteSearch(open(key, null), reason, Long.MAX_VALUE));
+    }
+    return true;
+  }
+
   private LogView viewWithoutReplica(Key key, WhenceException cause) {
     Optional<LogView> peer = rounds.peers().view(reads, key.partition(), key.isolation());
     if (peer.isPresent()) {

@@ -364,8 +364,13 @@ public final class PartitionLookups {
       try {
         result = search.search(key, access);
       } catch (WhenceException e) {
+        RuntimeException failure = topic(partition.topic()).translateFailure(e);
+        if (failure instanceof WhenceException error
+            && views().bypassUnreadableReplica(partition, error)) {
+          return searchInView(key);
+        }
         notices.onFailure(partition, e);
-        throw topic(partition.topic()).translateFailure(e);
+        throw failure;
       }
       if (rule.needsLogEnd(key, result)) {
         reads.requireConfirmed(partition);

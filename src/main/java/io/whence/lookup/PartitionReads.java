@@ -211,7 +211,7 @@ public final class PartitionReads {
           case NOT_FOLLOWED, NOT_READY -> true;
           // A replica needs the Read ACL, but ListOffsets needs only Describe.
           case NOT_AUTHORIZED -> true;
-          case STORAGE_FULL, STORAGE_ERROR -> true;
+          case STORAGE_FULL, STORAGE_ERROR, DAMAGED_LOG -> true;
           default -> failure.isReplicaFailure();
         };
   }

@@ -16,7 +16,8 @@ public interface CallMemory {
    * Reserves bytes until they are released or the call ends. A write must reserve before it changes
    * anything.
    *
-   * @throws WhenceException {@code OVERLOADED} if other calls have used up the share
+   * @throws WhenceException {@code OVERLOADED} if other calls have used up the share, or {@code
+   *     LIMIT_EXCEEDED} if this call alone would exceed it
    */
   void reserve(long bytes);
 

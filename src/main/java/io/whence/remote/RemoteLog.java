@@ -40,6 +40,11 @@ public final class RemoteLog {
   /** The heap of a pending ListOffsets entry. The log's own reservation covers two. */
   private static final int LIST_OFFSET_BYTES = 400;
 
+  /** The heap of a scan, beyond those that the log's own reservation covers. */
+  private static final int SCAN_BYTES = 600;
+
+  private static final int COVERED_SCANS = 3;
+
   /**
    * The maximum number of probes per partition. A probe is a small fetch that locates one record.
    */
@@ -240,6 +245,9 @@ public final class RemoteLog {
   }
 
   private Scan startScan(Scan.Spec spec) {
+    if (scans.size() >= COVERED_SCANS) {
+      request.memory().reserve(SCAN_BYTES);
+    }
     ResumeTokens resumeTokens = limits().resumed();
     return resumeTokens == null
         ? new Scan(spec, spec.from(), new RecordSummary())

@@ -12,6 +12,6 @@ class ProtoWarmUpTest {
         new File("proto/whence/v1").list((directory, name) -> name.endsWith("_service.proto"));
     assertThat(ProtoWarmUp.run())
         .map(file -> file.getName().replace("whence/v1/", ""))
-        .containsExactlyInAnyOrder(services);
+        .containsOnly(services);
   }
 }

@@ -92,9 +92,7 @@ class SidecarStressIT {
         pod.run(pod.container.getLivenessProbe());
         assertThat(pod.log()).doesNotContain("OutOfMemoryError", "OutOfDirectMemoryError");
         System.out.printf("peak resident memory: %d MiB%n", pod.peakResidentBytes() >> 20);
-        if (!JVM_OPTIONS.contains("-Xmx")) {
-          assertThat(pod.peakResidentBytes()).isLessThan(pod.memoryLimitBytes());
-        }
+        assertThat(pod.peakResidentBytes()).isLessThan(pod.memoryLimitBytes());
       } finally {
         writer.shutdownNow();
         channel.shutdownNow();
@@ -105,6 +103,8 @@ class SidecarStressIT {
   }
 
   private void stress(Channel channel, Process server) throws InterruptedException {
+    Action oversized = new Action("oversized", caller -> caller.reads().tooManyOffsets(unindexed));
+    new StressRun(channel, server::isAlive, List.of(oversized), Duration.ZERO).run(1, random);
     // After a rollout, the application's threads all start on a server that has no index.
     Action window =
         new Action("window", caller -> caller.reads().window(unindexed, unindexed.allPartitions()));

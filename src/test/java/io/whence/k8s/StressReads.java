@@ -183,6 +183,16 @@ record StressReads(StressCalls calls, Random random) {
         .isEqualTo(offsets.stream().map(offset -> topic.timestamp(partition, offset)).toList());
   }
 
+  /** This call is within the limits on counts, but its scans would fill the heap. */
+  void tooManyOffsets(StressTopic topic) {
+    String request =
+        "queries {topic: '%s' offsets: %s}"
+            .formatted(topic, LongStream.range(0, 100_000).boxed().toList());
+    calls
+        .of(ResolverServiceGrpc.getResolveOffsetMethod(), topic, request)
+        .assertRejected("LIMIT_EXCEEDED");
+  }
+
   /** Requests an estimate, which starts no index and is exact wherever there is one. */
   void histogram(StressTopic topic) {
     long from = topic.pastTime(random);

@@ -30,9 +30,11 @@ import io.whence.v1.WindowQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +48,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the brokers serve what a replica cannot. Record n has the timestamp START_MS + n. */
+/**
+ * Tests that the brokers serve what a replica cannot. Record n has the timestamp START_MS + n, plus
+ * jitter from offset 5,000, which makes the index larger.
+ */
 @Tag(Tags.SLOW)
 @Tag(Tags.ROOT)
 class ReplicaFallbackProcessIT {
@@ -75,6 +80,7 @@ class ReplicaFallbackProcessIT {
         ServerProcess.start(
             disk.resolve("data"),
             "whence.embedded.enabled=false",
+            "whence.preload.memory=64K",
             "whence.kafka.prod.bootstrap=" + broker.bootstrapServers(),
             "whence.kafka.prod.client.\"client.id\"=" + clientId,
             "whence.kafka.prod.max-staleness=3s",
@@ -163,6 +169,23 @@ class ReplicaFallbackProcessIT {
     await().untilAsserted(() -> assertThat(server.log()).containsOnlyOnce(ids));
   }
 
+  @Test
+  void corruptSegment_leavesTheLookupThatFindsItToTheBrokers() throws Exception {
+    send("orders", 10, 300_000);
+    await().until(() -> lookUp("orders", LATEST, true).getOffset() == 300_000);
+    await().until(() -> lookUp("orders", FIFTH, true).getOrigin() == Origin.ORIGIN_LOG_SCAN);
+    Path segment =
+        disk.resolve(
+            "data-kafka/prod/%s/orders-0/%020d.log"
+                .formatted(describe().getTopic().getTopicId(), 0));
+    Files.write(segment, new byte[(int) Files.size(segment)], StandardOpenOption.WRITE);
+
+    TimestampAnswer fifth = lookUp("orders", FIFTH, false);
+
+    assertThat(fifth.getOrigin()).as("%s", fifth).isEqualTo(Origin.ORIGIN_BROKER);
+    assertThat(fifth.getOffset()).isEqualTo(5);
+  }
+
   private void assertServed(long end) {
     assertThat(lookUp("orders", LATEST, false).getOffset()).isEqualTo(end);
     assertThat(lookUp("orders", FIFTH, false).getOffset()).isEqualTo(5);
@@ -214,13 +237,20 @@ class ReplicaFallbackProcessIT {
   }
 
   private void send(String topic, int from, int to) {
+    Random jitter = new Random(from);
     try (var producer =
         KafkaProducers.create(
             Map.of("bootstrap.servers", broker.bootstrapServers()),
             new StringSerializer(),
             new StringSerializer())) {
       for (int offset = from; offset < to; offset++) {
-        producer.send(new ProducerRecord<>(topic, 0, START_MS + offset, null, "record"));
+        producer.send(
+            new ProducerRecord<>(
+                topic,
+                0,
+                START_MS + offset + (offset < 5_000 ? 0 : jitter.nextInt(10_000)),
+                null,
+                "record"));
       }
     }
   }

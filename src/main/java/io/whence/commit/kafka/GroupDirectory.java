@@ -1,5 +1,7 @@
 package io.whence.commit.kafka;
 
+import com.google.common.collect.Lists;
+import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
@@ -9,6 +11,7 @@ import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.util.ArrayList;
@@ -37,7 +40,7 @@ final class GroupDirectory {
   /**
    * The number of groups per OffsetFetch batch. Each batch needs only one request per coordinator.
    */
-  private static final int BATCH_SIZE = 500;
+  private static final int BATCH_SIZE = HeapShare.CALLS.capacity(256 << 10, 500);
 
   private static final String CONSUMER_PROTOCOL = "consumer";
 
@@ -45,7 +48,7 @@ final class GroupDirectory {
   private final GroupFailures failures;
   private final OffsetsTopicLeaderCheck leaders;
 
-  /** The size of a group in the last listing, which predicts the memory for the next one. */
+  /** The size of a group in the last batch, which predicts the memory for the next one. */
   private volatile long meanOffsetsPerGroup = 32;
 
   GroupDirectory(ReconnectingAdmin admin, GroupFailures failures, OffsetsTopicLeaderCheck leaders) {
@@ -61,15 +64,23 @@ final class GroupDirectory {
   Uni<Collection<Group>> groups(String prefix, Deadline deadline, BrokerWait wait) {
     Predicate<GroupListing> hasSupportedType =
         group -> mayHaveOffsets(group) || kind(group) == GroupKind.SHARE;
-    return readMatchingGroups(
-            hasSupportedType.and(group -> group.groupId().startsWith(prefix)), deadline, wait)
-        .map(
-            result -> {
-              if (!result.failures().isEmpty()) {
-                throw result.failures().get(0);
-              }
-              return result.groups();
-            });
+    List<WhenceException> errors = new ArrayList<>();
+    // One batch at a time, so that a call is rejected before it has fetched too much.
+    return listGroups(
+            hasSupportedType.and(group -> group.groupId().startsWith(prefix)),
+            errors,
+            deadline,
+            wait)
+        .invoke(() -> throwFirst(errors))
+        .onItem()
+        .transformToMulti(
+            listings -> Multi.createFrom().iterable(Lists.partition(listings, BATCH_SIZE)))
+        .onItem()
+        .transformToUniAndConcatenate(batch -> readWithinMemory(batch, deadline, wait))
+        .collect()
+        .<Collection<Group>>in(ArrayList::new, Collection::addAll)
+        .onFailure(KafkaException.class)
+        .transform(failures::toClusterError);
   }
 
   /**
@@ -77,45 +88,76 @@ final class GroupDirectory {
    * be read. Fails if there are errors and no group could be read.
    */
   Uni<GroupReadResult> groups(Predicate<String> filter, Deadline deadline, BrokerWait wait) {
-    return readMatchingGroups(
-        group -> mayHaveOffsets(group) && filter.test(group.groupId()), deadline, wait);
-  }
-
-  private Uni<GroupReadResult> readMatchingGroups(
-      Predicate<GroupListing> filter, Deadline deadline, BrokerWait wait) {
-    // If a broker is unresponsive, ListGroups waits until its timeout. Limit ListGroups to half of
-    // the remaining time, so that the other half is left for OffsetFetch.
-    Deadline listingDeadline = deadline.within(deadline.remaining().dividedBy(2));
     List<WhenceException> errors = new ArrayList<>();
-    return AdminCalls.send(
-            wait, listingDeadline, () -> list(listingDeadline), PendingListing::responses)
-        .map(listing -> filterListings(listing, filter, errors))
-        .invoke(
-            listings ->
-                wait.memory()
-                    .reserve(listings.size() * (meanOffsetsPerGroup + 1) * GroupFetch.OFFSET_BYTES))
-        .chain(
-            listings ->
-                AdminCalls.send(
-                    wait,
-                    deadline,
-                    () -> fetchOffsets(listings, deadline),
-                    batches -> batches.stream().flatMap(Batch::responses)))
+    return listGroups(
+            group -> mayHaveOffsets(group) && filter.test(group.groupId()), errors, deadline, wait)
+        .chain(listings -> readOffsets(listings, errors, deadline, wait))
         .map(
-            batches -> {
-              List<Group> groups = new ArrayList<>();
-              batches.forEach(batch -> read(batch, groups, errors));
-              if (groups.isEmpty() && !errors.isEmpty()) {
-                throw errors.get(0);
+            groups -> {
+              if (groups.isEmpty()) {
+                throwFirst(errors);
               }
-              groups.stream()
-                  .mapToLong(Group::offsetCount)
-                  .average()
-                  .ifPresent(mean -> meanOffsetsPerGroup = (long) mean);
               return new GroupReadResult(groups, errors);
             })
         .onFailure(KafkaException.class)
         .transform(failures::toClusterError);
+  }
+
+  private static void throwFirst(List<WhenceException> errors) {
+    if (!errors.isEmpty()) {
+      throw errors.get(0);
+    }
+  }
+
+  private Uni<List<GroupListing>> listGroups(
+      Predicate<GroupListing> filter,
+      List<WhenceException> errors,
+      Deadline deadline,
+      BrokerWait wait) {
+    // If a broker is unresponsive, ListGroups waits until its timeout. Limit ListGroups to half of
+    // the remaining time, so that the other half is left for OffsetFetch.
+    Deadline listingDeadline = deadline.within(deadline.remaining().dividedBy(2));
+    return AdminCalls.send(
+            wait, listingDeadline, () -> list(listingDeadline), PendingListing::responses)
+        .map(listing -> filterListings(listing, filter, errors));
+  }
+
+  private Uni<List<Group>> readWithinMemory(
+      List<GroupListing> listings, Deadline deadline, BrokerWait wait) {
+    long expectedBytes =
+        Math.min(
+            HeapShare.scanBytes(),
+            listings.size() * (meanOffsetsPerGroup + 1) * GroupFetch.OFFSET_BYTES);
+    wait.memory().reserve(expectedBytes);
+    List<WhenceException> errors = new ArrayList<>();
+    return readOffsets(listings, errors, deadline, wait)
+        .eventually(() -> wait.memory().release(expectedBytes))
+        .invoke(
+            groups -> {
+              throwFirst(errors);
+              long offsets = groups.stream().mapToLong(Group::offsetCount).sum();
+              meanOffsetsPerGroup = offsets / listings.size();
+              // The admin client's half is no longer held.
+              wait.memory().reserve((offsets + listings.size()) * GroupFetch.OFFSET_BYTES / 2);
+            });
+  }
+
+  private Uni<List<Group>> readOffsets(
+      List<GroupListing> listings,
+      List<WhenceException> errors,
+      Deadline deadline,
+      BrokerWait wait) {
+    return AdminCalls.send(
+            wait,
+            deadline,
+            () -> fetchOffsets(listings, deadline),
+            batches -> batches.stream().flatMap(Batch::responses))
+        .map(
+            batches -> {
+              List<Group> groups = new ArrayList<>();
+              batches.forEach(batch -> read(batch, groups, errors));
+              return groups;
+            });
   }
 
   /**

@@ -2,10 +2,13 @@ package io.whence.service.call;
 
 import io.whence.model.ByteBudget;
 import io.whence.model.CallMemory;
+import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +18,31 @@ import org.jspecify.annotations.Nullable;
 final class CallMemoryPool {
   static final long SMALL_CALL_BYTES = 128 << 10;
 
+  /** One call may use the whole pool, and at least this much. */
+  private static final long MIN_CALL_LIMIT_BYTES = 16 << 20;
+
+  private final long callLimitBytes;
   private final ByteBudget general;
   private final ByteBudget smallCalls;
 
   CallMemoryPool(long limitBytes) {
+    callLimitBytes = Math.max(limitBytes, MIN_CALL_LIMIT_BYTES);
     smallCalls = new ByteBudget(limitBytes / 8);
     general = new ByteBudget(limitBytes - smallCalls.limitBytes());
   }
 
   long usedBytes() {
     return general.usedBytes() + smallCalls.usedBytes();
+  }
+
+  private WhenceException tooLarge() {
+    return WhenceException.of(
+        ErrorReason.LIMIT_EXCEEDED,
+        "the call needs more than "
+            + (callLimitBytes >> 20)
+            + " MiB of the server's memory (whence.limits.call-memory); split or narrow it, or add heap",
+        "limit",
+        callLimitBytes);
   }
 
   /** Opens a call's account. {@code onRejected} runs at most once, with the reason. */
@@ -36,7 +54,7 @@ final class CallMemoryPool {
   final class Account implements CallMemory {
     private final Connection connection;
     private final Function<String, WhenceException> onRejected;
-    private @Nullable WhenceException rejection;
+    private volatile @Nullable WhenceException rejection;
     private long generalBytes;
     private long smallCallBytes;
 
@@ -58,17 +76,18 @@ final class CallMemoryPool {
       if (closed) {
         return; // The call's remaining work stops at its next cancellation check.
       }
-      boolean isSmall = generalBytes + smallCallBytes + bytes <= SMALL_CALL_BYTES;
+      long totalBytes = generalBytes + smallCallBytes + bytes;
+      if (totalBytes > callLimitBytes) {
+        throw reject(CallMemoryPool.this::tooLarge);
+      }
+      boolean isSmall = totalBytes <= SMALL_CALL_BYTES;
       Optional<String> unread = connection.unreadResponses().serverRejection();
       if ((isSmall || unread.isEmpty()) && general.tryReserve(bytes, generalBytes)) {
         generalBytes += bytes;
       } else if (isSmall && smallCalls.tryReserve(bytes, smallCallBytes)) {
         smallCallBytes += bytes;
       } else {
-        if (rejection == null) {
-          rejection = onRejected.apply(unread.orElse(Overload.MEMORY_FULL));
-        }
-        throw rejection;
+        throw reject(() -> onRejected.apply(unread.orElse(Overload.MEMORY_FULL)));
       }
     }
 
@@ -80,6 +99,22 @@ final class CallMemoryPool {
       generalBytes -= fromGeneral;
       smallCalls.release(fromSmallCalls);
       general.release(fromGeneral);
+    }
+
+    private WhenceException reject(Supplier<WhenceException> error) {
+      WhenceException first = Objects.requireNonNullElseGet(rejection, error);
+      rejection = first;
+      return first;
+    }
+
+    /**
+     * Throws a rejection that a handler reported for a partition, where clients do not retry it.
+     */
+    void requireNoRejection() {
+      WhenceException first = rejection;
+      if (first != null) {
+        throw first;
+      }
     }
 
     synchronized void holdUntil(CompletableFuture<?> completion) {

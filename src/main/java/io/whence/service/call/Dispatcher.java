@@ -375,7 +375,9 @@ public final class Dispatcher {
           rejection != null
               ? Uni.createFrom().failure(rejection)
               : Uni.createFrom().deferred(() -> authorizeAndExecute(request, contextWithDeadline));
-      return response
+      return (operation.pool() == WorkerPool.WRITES
+              ? response
+              : response.invoke(memory::requireNoRejection))
           .onFailure()
           .transform(this::clientError)
           .onTermination()

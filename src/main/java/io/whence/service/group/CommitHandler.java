@@ -43,7 +43,7 @@ public final class CommitHandler {
   private static final Logger LOG = Logger.getLogger("io.whence.grpc.CommitCalls");
 
   /** The heap of one entry's checks and result. */
-  private static final long ENTRY_BYTES = 200;
+  private static final long ENTRY_BYTES = 500;
 
   private final CommitOffsetRequest request;
   private final CallScope scope;

@@ -128,15 +128,21 @@ class RequestIdCacheTest {
     WhenceException groupFailure = WhenceException.of(ErrorReason.GROUP_ACTIVE, "members");
     work.get(1).completeExceptionally(groupFailure);
     assertThat(second.replayed()).isTrue();
-    assertThat(second.results().subList(0, 2)).containsExactly(committed, rejected);
+    assertThat(second.results().subList(0, 2))
+        .usingRecursiveFieldByFieldElementComparator()
+        .containsExactly(committed, rejected);
     assertThat(second.results().get(2).error()).isSameAs(groupFailure);
     assertThat(concurrent.results()).isEqualTo(second.results());
 
     CommitReply third = submit(three);
     assertThat(submitted.get(2)).isEqualTo(submitted.get(1));
     work.get(2).complete(List.of(committedLater));
-    assertThat(third.results()).containsExactly(committed, rejected, committedLater);
-    assertThat(submit(three).results()).containsExactly(committed, rejected, committedLater);
+    assertThat(third.results())
+        .usingRecursiveFieldByFieldElementComparator()
+        .containsExactly(committed, rejected, committedLater);
+    assertThat(submit(three).results())
+        .usingRecursiveFieldByFieldElementComparator()
+        .containsExactly(committed, rejected, committedLater);
     assertThat(work).hasSize(3);
   }
 

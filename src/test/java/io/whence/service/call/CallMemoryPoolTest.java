@@ -3,6 +3,7 @@ package io.whence.service.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.model.ErrorReason;
 import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import io.whence.v1.AppendEntry;
@@ -35,7 +36,7 @@ class CallMemoryPoolTest {
 
   @Test
   void fullPool_rejectsLargeCallsButKeepsRoomForSmallOnes() {
-    CallMemoryPool.Account large = reserve(20 * MIB);
+    CallMemoryPool.Account large = reserve(10 * MIB);
     large.reserve(MIB);
     assertThatThrownBy(() -> reserve(MIB)).hasMessageContaining("whence.limits.call-memory");
     for (int i = 0; i < 8; i++) {
@@ -77,5 +78,18 @@ class CallMemoryPoolTest {
             .addEntries(AppendEntry.newBuilder().addAllRecords(records))
             .build();
     assertThat(RequestSize.of(request)).isGreaterThan(50L * request.getSerializedSize());
+  }
+
+  @Test
+  void callThatAloneExceedsThePool_isRejectedAsTooLarge() {
+    CallMemoryPool.Account call = reserve(16 * MIB);
+    call.requireNoRejection();
+
+    assertThatThrownBy(() -> call.reserve(1)).hasMessageContaining("more than 16 MiB");
+
+    assertThatThrownBy(call::requireNoRejection)
+        .extracting("reason")
+        .isEqualTo(ErrorReason.LIMIT_EXCEEDED);
+    assertThat(pool.usedBytes()).isEqualTo(16 * MIB);
   }
 }

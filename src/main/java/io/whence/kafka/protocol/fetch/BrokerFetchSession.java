@@ -5,6 +5,7 @@ import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.protocol.fetch.PartitionFetchState.RequestedPartition;
 import io.whence.model.ErrorReason;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -48,6 +49,11 @@ final class BrokerFetchSession {
   private final FetchPacer pacer = new FetchPacer();
   private final Set<PartitionFetchState> unsettled = new LinkedHashSet<>();
   private final FetchSchedule schedule;
+  private final Collection<BrokerFetchSession> allSessions;
+
+  /** Whether the last regular response was large. */
+  private boolean busy;
+
   private final Function<Node, BrokerFetchSession> sessionForBroker;
   private Node node;
   private long rackSuspendedUntilMs;
@@ -80,7 +86,9 @@ final class BrokerFetchSession {
       FetcherContext context,
       BrokerClient client,
       Node node,
-      Function<Node, BrokerFetchSession> sessionForBroker) {
+      Function<Node, BrokerFetchSession> sessionForBroker,
+      Collection<BrokerFetchSession> allSessions) {
+    this.allSessions = allSessions;
     this.sessionForBroker = sessionForBroker;
     this.context = context;
     this.client = client;
@@ -99,6 +107,16 @@ final class BrokerFetchSession {
 
   private int partitionCount() {
     return unsettled.size() + session.settledCount();
+  }
+
+  /**
+   * Counts the sessions that share this one's memory. Quiet brokers do not slow down a busy one.
+   */
+  private int sharingSessions() {
+    return (int)
+        allSessions.stream()
+            .filter(other -> other.partitionCount() > 0 && (other.busy || !busy))
+            .count();
   }
 
   /** Returns the failure that the session is backing off from, which can take a minute. */
@@ -278,7 +296,7 @@ final class BrokerFetchSession {
       Map<TopicPartition, RequestedPartition> requestedPartitions,
       int waitMs,
       long nowMs) {
-    int shareBytes = context.limits().maxResponseBytes(client.metadata().fetch().nodes().size());
+    int shareBytes = context.limits().maxResponseBytes(sharingSessions());
     int maxBytes =
         FetchPacer.maxBytes(requestedPartitions.values(), Math.min(shareBytes, budget.maxBytes()));
     FetchRequest.Builder request =
@@ -445,6 +463,7 @@ final class BrokerFetchSession {
     if (fetch.handler() != session) {
       schedule.onExpeditedResponse(resumeMs);
     } else {
+      busy = responseBytes >= FetchLimits.SMALL_RESPONSE_BYTES;
       schedule.onRegularResponse(
           sentMs,
           resumeMs,

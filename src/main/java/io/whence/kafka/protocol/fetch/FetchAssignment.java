@@ -143,7 +143,7 @@ final class FetchAssignment {
             node.id(),
             id ->
                 new BrokerFetchSession(
-                    context, client, node, follower -> broker(client, follower)));
+                    context, client, node, follower -> broker(client, follower), brokers.values()));
     broker.updateAddress(node);
     return broker;
   }

@@ -37,7 +37,7 @@ public record FetchLimits(
           Duration.ofSeconds(5),
           FetchBackoff.DEFAULT);
 
-  private static final int SMALL_RESPONSE_BYTES = 64 << 10;
+  static final int SMALL_RESPONSE_BYTES = 64 << 10;
   private static final int MAX_IDLE_RESPONSE_BYTES = 1 << 20;
 
   /** The pause is multiplied by the number of partitions divided by this value. */

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -264,7 +265,7 @@ class FetchResponseReaderTest {
 
   private BrokerFetchSession redirectToFollower() {
     BrokerFetchSession follower =
-        new BrokerFetchSession(context, null, new Node(2, "127.0.0.1", 1), null);
+        new BrokerFetchSession(context, null, new Node(2, "127.0.0.1", 1), null, List.of());
     reader.read(state.toRequestedPartition(), data(Errors.NONE).setPreferredReadReplica(2));
     assertThat(reader.deliveries()).as("deliveries after a redirect").isEmpty();
     state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS);
