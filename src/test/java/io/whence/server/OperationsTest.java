@@ -15,6 +15,8 @@ import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
 import io.whence.cluster.Cluster;
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.ReloadingSettings;
+import io.whence.kafka.connection.ClientCredentials;
 import io.whence.lag.LagForecast;
 import io.whence.lag.LagPollResult;
 import io.whence.lag.LagRule;
@@ -47,6 +49,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -185,6 +188,7 @@ class OperationsTest {
     logMetrics.warned(PARTITION, "a test");
     groupMetrics.recordWarning("embedded", "a test");
     registerKafkaMetrics();
+    registerCredentialMetrics();
     peerMetrics.onUnreachable("prod", 0);
     String scraped = get(prometheus).body();
     assertThat(labelsByName(scraped))
@@ -235,7 +239,20 @@ class OperationsTest {
   }
 
   /** Registers the metrics of a Kafka source. */
+  private void registerCredentialMetrics() throws Exception {
+    try (var credentials =
+        ClientCredentials.open(
+            "prod",
+            ReloadingSettings.Source.EMPTY,
+            (settings, atStartup) -> settings,
+            Thread::new)) {
+      Runnable unused =
+          kafkaMetrics.registerCredentialGauges("prod", credentials, InstantSource.system());
+    }
+  }
+
   private void registerKafkaMetrics() {
+    Runnable unusedWindow = kafkaMetrics.registerRequestWindowGauge("prod", () -> Duration.ZERO);
     KafkaEvents events = kafkaMetrics.replicationListener("prod");
     events.fetchSent("prod-0", 1);
     events.membershipChanged("group", List.of());
