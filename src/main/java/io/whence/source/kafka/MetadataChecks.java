@@ -296,8 +296,8 @@ final class MetadataChecks implements AutoCloseable {
   }
 
   /**
-   * Queues checks for topics whose fetches fail. A Fetch error does not show whether the topic was
-   * deleted or the broker's metadata is stale.
+   * Queues checks for topics whose fetches fail or stall. A Fetch error does not show whether the
+   * topic was deleted or the broker's metadata is stale.
    */
   private void queueFailingTopics() {
     for (FollowedTopic topic : topics.all().values()) {
@@ -310,7 +310,9 @@ final class MetadataChecks implements AutoCloseable {
 
   private static boolean mayBeDeleted(FollowedPartition replica) {
     ErrorReason reason = replica.fault().map(KafkaFault::reason).orElse(null);
-    return reason == ErrorReason.STALE_TOPIC || reason == ErrorReason.LEADER_UNAVAILABLE;
+    return reason == ErrorReason.STALE_TOPIC
+        || reason == ErrorReason.LEADER_UNAVAILABLE
+        || replica.isStalled();
   }
 
   private void checkQueued() throws InterruptedException {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ public final class CatchUp {
   private final Map<TopicPartition, WhenceException> failures = new HashMap<>();
 
   /** A leader's high watermark, and when the check that found it began. */
-  private record Target(LeaderOffset end, long asOfNanos) {}
+  private record Target(LeaderOffset end, long asOfNanos, TopicStatus status) {}
 
   /**
    * The partitions of one topic that are being checked. Each partition is an entry of {@code
@@ -59,6 +60,7 @@ public final class CatchUp {
   @SuppressWarnings("ArrayRecordComponent")
   private record PendingTopic(
       LogEndBatch batch,
+      TopicStatus status,
       IntFunction<FollowedPartition> replicas,
       ReplicaState[] states,
       long[] fetchedHighWatermarks) {
@@ -107,7 +109,12 @@ public final class CatchUp {
   /** Adds a replica that this node no longer hosts, but that is still open for running requests. */
   public void add(FollowedPartition replica) {
     PendingTopic pending =
-        newPendingTopic(replica.partition().topic(), replica.topicId(), 1, number -> replica);
+        newPendingTopic(
+            replica.partition().topic(),
+            replica.topicId(),
+            new TopicStatus(startNanos),
+            1,
+            number -> replica);
     add(pending, replica.state(), replica.partition().partition());
     addIfNotEmpty(pending);
   }
@@ -119,7 +126,8 @@ public final class CatchUp {
    */
   public void add(FollowedTopic topic, int[] partitions) {
     PendingTopic pending =
-        newPendingTopic(topic.name(), topic.id(), partitions.length, topic::partition);
+        newPendingTopic(
+            topic.name(), topic.id(), topic.status(), partitions.length, topic::partition);
     for (int partition : partitions) {
       if (topic.hasReplica(partition)) {
         add(pending, topic.state(partition), partition);
@@ -131,9 +139,20 @@ public final class CatchUp {
   }
 
   private PendingTopic newPendingTopic(
-      String topic, TopicId id, int capacity, IntFunction<FollowedPartition> replicas) {
+      String topic,
+      TopicId id,
+      TopicStatus status,
+      int capacity,
+      IntFunction<FollowedPartition> replicas) {
+    // The admin client retries a deleted topic until its timeout.
+    BiConsumer<LogEndBatch, int[]> fallback =
+        (batch, entries) -> {
+          status.endOnInvalidation(batch.done());
+          adminLogEnds.list(batch, entries);
+        };
     return new PendingTopic(
-        new LogEndBatch(topic, id, capacity, adminLogEnds::list),
+        new LogEndBatch(topic, id, capacity, fallback),
+        status,
         replicas,
         new ReplicaState[capacity],
         new long[capacity]);
@@ -256,7 +275,9 @@ public final class CatchUp {
           earlier != null && earlier.end.leaderEpoch() == epoch && earlier.end.offset() <= offset;
       targets.put(
           replica,
-          isSameLog ? earlier : new Target(new LeaderOffset(offset, -1, epoch), startNanos));
+          isSameLog
+              ? earlier
+              : new Target(new LeaderOffset(offset, -1, epoch), startNanos, pending.status));
     }
     return reached;
   }
@@ -269,7 +290,9 @@ public final class CatchUp {
     targets.forEach(
         (partition, target) -> {
           if (!partition.prefersBrokers(false)) {
-            fetches.add(partition.whenReached(target.end));
+            CompletableFuture<Void> reached = partition.whenReached(target.end);
+            target.status.endOnInvalidation(reached);
+            fetches.add(reached);
           }
         });
     // Wake the fetchers only after all target offsets are registered, so that one Fetch request
@@ -294,11 +317,14 @@ public final class CatchUp {
   private void confirmOrFail(FollowedPartition partition, Target target) {
     LeaderOffset end = target.end;
     ReplicaState state = partition.state();
+    WhenceException invalidation = target.status.invalidation();
     KafkaFault fault = state.fault;
     if (state.hasReached(end.offset(), end.leaderEpoch())) {
       if (state.wasTooStale(state.confirm(target.asOfNanos), System.nanoTime())) {
         partition.log().notifyWatchers();
       }
+    } else if (invalidation != null) {
+      failures.put(partition.partition(), invalidation);
     } else if (fault != null) {
       fail(partition, fault.reason(), FETCH_FAILURE_PREFIX + fault.message());
     } else {

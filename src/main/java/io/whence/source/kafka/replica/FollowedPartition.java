@@ -218,6 +218,11 @@ public final class FollowedPartition implements PartitionFeed {
     return faults.isBypassed();
   }
 
+  /** Returns whether the replica is too stale although no fetch has failed. */
+  public boolean isStalled() {
+    return state.fault == null && faults.isTooStale();
+  }
+
   /**
    * Returns whether a call should use the brokers rather than keep waiting for this replica. They
    * serve less than an index, so a call waits for half of its time unless the replica is already

@@ -2,6 +2,9 @@ package io.whence.source.kafka.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.model.WhenceException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,7 @@ public final class TopicStatus {
   private static final long PROPAGATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final long discoveredNanos;
+  private final Set<CompletableFuture<Void>> waits = ConcurrentHashMap.newKeySet();
   private volatile long reportedNanos;
   private volatile @Nullable WhenceException invalidation;
   private volatile @Nullable WhenceException openFailure;
@@ -61,9 +65,21 @@ public final class TopicStatus {
     }
   }
 
-  public synchronized void invalidate(WhenceException error, long nowNanos) {
-    invalidatedNanos = nowNanos;
-    invalidation = error;
+  public void invalidate(WhenceException error, long nowNanos) {
+    synchronized (this) {
+      invalidatedNanos = nowNanos;
+      invalidation = error;
+    }
+    waits.forEach(wait -> wait.complete(null));
+  }
+
+  /** Completes a call's wait early if the topic is, or turns out to be, deleted or recreated. */
+  void endOnInvalidation(CompletableFuture<Void> wait) {
+    waits.add(wait);
+    var unused = wait.whenComplete((result, failure) -> waits.remove(wait));
+    if (invalidation != null) {
+      wait.complete(null);
+    }
   }
 
   /** Returns why the last attempt to open the topic's replicas failed, or null if it succeeded. */
