@@ -1,5 +1,7 @@
 package io.whence.model;
 
+import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -9,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class ByteBudget {
   private final long limitBytes;
+  private volatile OptionalLong rejectedNanos = OptionalLong.empty();
   private final AtomicLong usedBytes = new AtomicLong();
 
   public ByteBudget(long limitBytes) {
@@ -22,6 +25,7 @@ public final class ByteBudget {
         return true;
       }
     }
+    rejectedNanos = OptionalLong.of(System.nanoTime());
     return bytes == 0;
   }
 
@@ -31,6 +35,11 @@ public final class ByteBudget {
 
   public boolean isFull() {
     return usedBytes.get() >= limitBytes;
+  }
+
+  /** Returns whether a holder found the budget full within the given time. */
+  public boolean wasFullWithin(Duration time) {
+    return rejectedNanos.stream().anyMatch(nanos -> System.nanoTime() - nanos < time.toNanos());
   }
 
   public long usedBytes() {

@@ -44,6 +44,10 @@ public final class RemoteReads {
 
   private static final long MAX_SCAN_NANOS = TimeUnit.SECONDS.toNanos(15);
   private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A call may have spent this long, its default deadline, queued behind other lookups. */
+  private static final Duration RECENT_LOAD = Duration.ofSeconds(30);
+
   private static final String MEMORY_FULL =
       "other lookups are using the memory for fetches; retry later";
 
@@ -179,14 +183,15 @@ public final class RemoteReads {
   }
 
   /**
-   * Returns whether a scan ran out of time after waiting for memory, so that a retry may succeed.
+   * Returns whether a scan ran out of time while lookups had to wait for memory, so that a retry
+   * may succeed.
    */
   boolean timedOutUnderLoad() {
     return timedOutUnderLoad;
   }
 
   private boolean recordTimeout() {
-    timedOutUnderLoad = memoryWaitNanos > 0;
+    timedOutUnderLoad = memoryWaitNanos > 0 || sourceLimits.memory().wasFullWithin(RECENT_LOAD);
     return timedOutUnderLoad;
   }
 
