@@ -112,8 +112,18 @@ record LoadedCredentials(
       return step.call();
     } catch (Exception e) {
       throw new IllegalArgumentException(
-          problem + " (" + Throwables.getRootCause(e).getClass().getSimpleName() + ")");
+          problem
+              + " ("
+              + rejectedKey(e).orElse(Throwables.getRootCause(e).getClass().getSimpleName())
+              + ")");
     }
+  }
+
+  private static Optional<String> rejectedKey(Exception failure) {
+    return AdminClientConfig.configNames().stream()
+        .filter(
+            key -> String.valueOf(failure.getMessage()).contains(" for configuration " + key + ":"))
+        .findFirst();
   }
 
   private static AbstractConfig parse(Map<String, Object> settings) {
