@@ -207,8 +207,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: 'Kafka partitions are unavailable for lookups'
-            description: '{{ $labels.instance }}: source {{ $labels.source }} is serving only {{ $value }} partitions.'
+            summary: 'Replicas cannot serve lookups'
+            description: '{{ $labels.instance }}: source {{ $labels.source }} serves only {{ $value }} partitions from its index.'
             runbook_url: 'docs/runbooks.md#whenceclusternotfollowed'
         - alert: WhenceClusterNotCaughtUp
           expr: 'whence_kafka_caught_up_partitions < whence_kafka_partitions'

@@ -2121,7 +2121,9 @@ type IndexStatus struct {
 	// The number of offsets that it still needs. 0 until it has started.
 	RemainingOffsetCount int64 `protobuf:"varint,4,opt,name=remaining_offset_count,json=remainingOffsetCount,proto3" json:"remaining_offset_count,omitempty"`
 	// The time left at the average rate so far. Unset until a rate is known.
-	RemainingMs   *int64 `protobuf:"varint,5,opt,name=remaining_ms,json=remainingMs,proto3,oneof" json:"remaining_ms,omitempty"`
+	RemainingMs *int64 `protobuf:"varint,5,opt,name=remaining_ms,json=remainingMs,proto3,oneof" json:"remaining_ms,omitempty"`
+	// Why the index cannot be updated, such as a full disk. The brokers may still serve the partition.
+	Problem       *string `protobuf:"bytes,6,opt,name=problem,proto3,oneof" json:"problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2189,6 +2191,13 @@ func (x *IndexStatus) GetRemainingMs() int64 {
 		return *x.RemainingMs
 	}
 	return 0
+}
+
+func (x *IndexStatus) GetProblem() string {
+	if x != nil && x.Problem != nil {
+		return *x.Problem
+	}
+	return ""
 }
 
 // The part of a time index that is in memory. Lookups outside it read the log.
@@ -4084,15 +4093,18 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\fstaleness_ms\x18\x04 \x01(\x03H\x01R\vstalenessMs\x88\x01\x01\x12\x18\n" +
 	"\aproblem\x18\x05 \x01(\tR\aproblemB\x13\n" +
 	"\x11_lag_offset_countB\x0f\n" +
-	"\r_staleness_ms\"\x9f\x02\n" +
+	"\r_staleness_ms\"\xca\x02\n" +
 	"\vIndexStatus\x12+\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x15.whence.v1.IndexStateR\x05state\x12-\n" +
 	"\x10complete_from_ms\x18\x02 \x01(\x03H\x00R\x0ecompleteFromMs\x88\x01\x01\x120\n" +
 	"\x14fetched_offset_count\x18\x03 \x01(\x03R\x12fetchedOffsetCount\x124\n" +
 	"\x16remaining_offset_count\x18\x04 \x01(\x03R\x14remainingOffsetCount\x12&\n" +
-	"\fremaining_ms\x18\x05 \x01(\x03H\x01R\vremainingMs\x88\x01\x01B\x13\n" +
+	"\fremaining_ms\x18\x05 \x01(\x03H\x01R\vremainingMs\x88\x01\x01\x12\x1d\n" +
+	"\aproblem\x18\x06 \x01(\tH\x02R\aproblem\x88\x01\x01B\x13\n" +
 	"\x11_complete_from_msB\x0f\n" +
-	"\r_remaining_ms\"\xdf\x01\n" +
+	"\r_remaining_msB\n" +
+	"\n" +
+	"\b_problem\"\xdf\x01\n" +
 	"\fPreloadState\x120\n" +
 	"\x14loaded_segment_count\x18\x01 \x01(\x05R\x12loadedSegmentCount\x124\n" +
 	"\x16unloaded_segment_count\x18\x02 \x01(\x05R\x14unloadedSegmentCount\x12!\n" +

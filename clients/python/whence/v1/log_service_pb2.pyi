@@ -385,18 +385,20 @@ class ReplicaDescription(_message.Message):
     def __init__(self, node_id: _Optional[str] = ..., index: _Optional[_Union[IndexStatus, _Mapping]] = ..., lag_offset_count: _Optional[int] = ..., staleness_ms: _Optional[int] = ..., problem: _Optional[str] = ...) -> None: ...
 
 class IndexStatus(_message.Message):
-    __slots__ = ("state", "complete_from_ms", "fetched_offset_count", "remaining_offset_count", "remaining_ms")
+    __slots__ = ("state", "complete_from_ms", "fetched_offset_count", "remaining_offset_count", "remaining_ms", "problem")
     STATE_FIELD_NUMBER: _ClassVar[int]
     COMPLETE_FROM_MS_FIELD_NUMBER: _ClassVar[int]
     FETCHED_OFFSET_COUNT_FIELD_NUMBER: _ClassVar[int]
     REMAINING_OFFSET_COUNT_FIELD_NUMBER: _ClassVar[int]
     REMAINING_MS_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
     state: IndexState
     complete_from_ms: int
     fetched_offset_count: int
     remaining_offset_count: int
     remaining_ms: int
-    def __init__(self, state: _Optional[_Union[IndexState, str]] = ..., complete_from_ms: _Optional[int] = ..., fetched_offset_count: _Optional[int] = ..., remaining_offset_count: _Optional[int] = ..., remaining_ms: _Optional[int] = ...) -> None: ...
+    problem: str
+    def __init__(self, state: _Optional[_Union[IndexState, str]] = ..., complete_from_ms: _Optional[int] = ..., fetched_offset_count: _Optional[int] = ..., remaining_offset_count: _Optional[int] = ..., remaining_ms: _Optional[int] = ..., problem: _Optional[str] = ...) -> None: ...
 
 class PreloadState(_message.Message):
     __slots__ = ("loaded_segment_count", "unloaded_segment_count", "memory_bytes", "in_memory_from_ms")

@@ -15,6 +15,7 @@ import io.whence.v1.PartitionDescription;
 import io.whence.v1.PreloadState;
 import io.whence.v1.SegmentDescription;
 import io.whence.v1.TimestampHealth;
+import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -33,6 +34,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
                 output.line(DisplayText.printable("  " + key + "=" + value), TextStyle.DIM));
     new IndexSummary(output, times).print(response);
     printMemoryCoverage(response);
+    printIndexProblem(response);
     output.line("");
     output.table(partitionTable(response));
     IndexTable index = new IndexTable(output, times);
@@ -53,6 +55,23 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
     }
     new TimestampTable(output, times).print(response, failures);
     failures.printFailures(output);
+  }
+
+  /** Reports failing replicas that show no error, because the brokers serve their partitions. */
+  private void printIndexProblem(DescribeTopicResponse response) {
+    List<String> problems =
+        response.getPartitionsList().stream()
+            .filter(partition -> !partition.hasError() && partition.getIndex().hasProblem())
+            .map(partition -> partition.getIndex().getProblem())
+            .toList();
+    if (!problems.isEmpty()) {
+      output.line(
+          "  indexing fails in %s of %s partitions: %s"
+              .formatted(
+                  problems.size(),
+                  response.getPartitionsCount(),
+                  DisplayText.printable(problems.get(0))));
+    }
   }
 
   private void printMemoryCoverage(DescribeTopicResponse response) {

@@ -1,5 +1,7 @@
 package io.whence.ops;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -12,6 +14,8 @@ import io.whence.source.ExpectedDownload;
 import io.whence.source.kafka.IndexForecast;
 import io.whence.source.kafka.KafkaEvents;
 import io.whence.text.ByteSizes;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +39,11 @@ final class ReplicationMetrics implements KafkaEvents {
   private final Counter truncations;
   private final Counter removedRecords;
   private final Counter taskFailures;
+
+  /** Tasks retry several times a second, but each failure is logged once a minute. */
+  private final Cache<String, Boolean> loggedTaskFailures =
+      CacheBuilder.newBuilder().maximumSize(1_000).expireAfterWrite(Duration.ofMinutes(1)).build();
+
   private final Map<String, FetcherMeters> fetchers = new ConcurrentHashMap<>();
 
   /** The last kind of failure logged for each partition, used to suppress repeated warnings. */
@@ -170,7 +179,13 @@ final class ReplicationMetrics implements KafkaEvents {
   @Override
   public void taskFailed(String sourceName, RuntimeException failure) {
     taskFailures.increment();
-    LOG.warnf("background task failed, retrying: source=%s: %s", sourceName, failure);
+    String problem =
+        failure instanceof UncheckedIOException
+            ? failure.getMessage() + "; check the volume of whence.kafka." + sourceName + ".dir"
+            : failure.toString();
+    if (loggedTaskFailures.asMap().putIfAbsent(problem, true) == null) {
+      LOG.warnf("background task failed, retrying: source=%s: %s", sourceName, problem);
+    }
     LOG.debug("task failed", failure);
   }
 

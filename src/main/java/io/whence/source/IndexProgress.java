@@ -1,5 +1,6 @@
 package io.whence.source;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -9,9 +10,19 @@ import java.util.OptionalLong;
  * @param remainingOffsets the number of offsets that remain to be downloaded
  * @param remainingMs the estimated remaining time, based on the average download rate so far; empty
  *     until a rate is known
+ * @param problem why the replica cannot be opened or updated
  */
 public record IndexProgress(
-    State state, long fetchedOffsets, long remainingOffsets, OptionalLong remainingMs) {
+    State state,
+    long fetchedOffsets,
+    long remainingOffsets,
+    OptionalLong remainingMs,
+    Optional<String> problem) {
+  public IndexProgress(
+      State state, long fetchedOffsets, long remainingOffsets, OptionalLong remainingMs) {
+    this(state, fetchedOffsets, remainingOffsets, remainingMs, Optional.empty());
+  }
+
   /** The replication state of a partition. */
   public enum State {
     NOT_INDEXED,
@@ -26,5 +37,9 @@ public record IndexProgress(
   /** Returns a state without a running download. */
   public static IndexProgress of(State state) {
     return new IndexProgress(state, 0, 0, OptionalLong.empty());
+  }
+
+  public IndexProgress withProblem(Optional<String> cause) {
+    return new IndexProgress(state, fetchedOffsets, remainingOffsets, remainingMs, cause);
   }
 }

@@ -15,6 +15,7 @@ import io.whence.testkit.Tags;
 import io.whence.testkit.Tmpfs;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.DropIndexRequest;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GroupQuery;
@@ -23,6 +24,7 @@ import io.whence.v1.Position;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveWindowRequest;
+import io.whence.v1.StartIndexRequest;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQuery;
@@ -76,10 +78,14 @@ class ReplicaFallbackProcessIT {
     KafkaCoordinators.await(admin);
     KafkaTopics.create(admin, "orders", 1);
     send("orders", 0, 10);
+  }
+
+  private void startServer(String start) {
     server =
         ServerProcess.start(
             disk.resolve("data"),
             "whence.embedded.enabled=false",
+            "whence.kafka.prod.start=" + start,
             "whence.preload.memory=64K",
             "whence.kafka.prod.bootstrap=" + broker.bootstrapServers(),
             "whence.kafka.prod.client.\"client.id\"=" + clientId,
@@ -101,6 +107,7 @@ class ReplicaFallbackProcessIT {
 
   @Test
   void fullDisk_leavesTheServerReadyAndTheBrokersServing() throws Exception {
+    startServer("earliest");
     Path filler = disk.resolve("filler");
     assertThatThrownBy(() -> Files.write(filler, new byte[8 << 20]))
         .isInstanceOf(IOException.class);
@@ -119,6 +126,7 @@ class ReplicaFallbackProcessIT {
     assertServed(5_000);
     assertThat(server.get("/q/health/ready").statusCode()).isEqualTo(200);
     assertThat(server.get("/q/health/ready").body()).contains("no space left");
+    assertThat(describe().getPartitions(0).getIndex().getProblem()).contains("no space left");
 
     KafkaTopics.create(admin, "later", 1);
     send("later", 0, 5_000);
@@ -131,6 +139,7 @@ class ReplicaFallbackProcessIT {
   @Test
   void stalledFetcher_leavesLookupsToTheBrokersAndEndsWaitsWhenTheTopicIsDeleted()
       throws Exception {
+    startServer("earliest");
     var fetcher = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, clientId + "-prod-0"));
     var quota = new ClientQuotaAlteration.Op("consumer_byte_rate", 1.0);
     admin
@@ -154,6 +163,7 @@ class ReplicaFallbackProcessIT {
 
   @Test
   void deletedTopic_failsLookupsAsUnknownAndItsSuccessorIsLogged() throws Exception {
+    startServer("earliest");
     String oldId = describe().getTopic().getTopicId();
     admin.deleteTopics(List.of("orders")).all().get();
     TimestampAnswer failed =
@@ -171,6 +181,7 @@ class ReplicaFallbackProcessIT {
 
   @Test
   void corruptSegment_leavesTheLookupThatFindsItToTheBrokers() throws Exception {
+    startServer("earliest");
     send("orders", 10, 300_000);
     await().until(() -> lookUp("orders", LATEST, true).getOffset() == 300_000);
     await().until(() -> lookUp("orders", FIFTH, true).getOrigin() == Origin.ORIGIN_LOG_SCAN);
@@ -184,6 +195,27 @@ class ReplicaFallbackProcessIT {
 
     assertThat(fifth.getOrigin()).as("%s", fifth).isEqualTo(Origin.ORIGIN_BROKER);
     assertThat(fifth.getOffset()).isEqualTo(5);
+  }
+
+  @Test
+  void fullDisk_startsNoIndexButDropsOne() {
+    KafkaTopics.create(admin, "later", 1);
+    startServer("on-demand");
+    client.log.startIndex(StartIndexRequest.newBuilder().setTopic("orders").build());
+    await().until(() -> !lookUp("orders", FIFTH, true).hasError());
+    assertThatThrownBy(() -> Files.write(disk.resolve("filler"), new byte[8 << 20]))
+        .isInstanceOf(IOException.class);
+
+    assertThatThrownBy(
+            () -> client.log.startIndex(StartIndexRequest.newBuilder().setTopic("later").build()))
+        .hasMessageContaining("no space left");
+    client.log.dropIndex(DropIndexRequest.newBuilder().setTopic("orders").build());
+
+    for (String topic : List.of("orders", "later")) {
+      var request = DescribeTopicRequest.newBuilder().setTopic(topic).build();
+      assertThat(client.log.describeTopic(request).getIndex().getStarted()).as(topic).isFalse();
+    }
+    assertServed(10);
   }
 
   private void assertServed(long end) {

@@ -227,6 +227,7 @@ public final class TopicDescriptions {
         .setFetchedOffsetCount(progress.fetchedOffsets())
         .setRemainingOffsetCount(progress.remainingOffsets());
     progress.remainingMs().ifPresent(status::setRemainingMs);
+    progress.problem().ifPresent(status::setProblem);
   }
 
   /** Reports how many segments have their time index (timeline) in memory, and its total size. */

@@ -2,11 +2,13 @@ package io.whence.source.kafka.index;
 
 import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaFault;
 import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.model.ScanInterval;
 import io.whence.model.TopicId;
+import io.whence.model.WhenceException;
 import io.whence.source.IndexProgress;
 import io.whence.source.ReplicaProgress;
 import io.whence.source.kafka.replica.FollowedPartition;
@@ -219,9 +221,13 @@ public final class Indexer {
 
   /** Returns the state of a partition's index without blocking. */
   public IndexProgress progress(FollowedTopic topic, int partitionNumber) {
-    return topic.hasReplica(partitionNumber)
-        ? progress(topic.partition(partitionNumber))
-        : IndexProgress.of(IndexProgress.State.NOT_INDEXED);
+    if (!topic.hasReplica(partitionNumber)) {
+      return IndexProgress.of(IndexProgress.State.NOT_INDEXED)
+          .withProblem(
+              Optional.ofNullable(topic.status().openFailure()).map(WhenceException::getMessage));
+    }
+    FollowedPartition replica = topic.partition(partitionNumber);
+    return progress(replica).withProblem(replica.fault().map(KafkaFault::message));
   }
 
   public IndexProgress progress(FollowedPartition partition) {

@@ -105,15 +105,35 @@ public final class OnDemandTopics {
 
   /** See {@link OnDemandIndex#start}. */
   public synchronized void start(FollowedTopic topic, long fromMs) throws IOException {
+    OnDemandIndex.State before = state(topic.id());
     TopicDemand topicDemand = indexDemand.request(topic, fromMs);
     topicDemand.pinned = true;
-    save(topicDemand);
-    savePins(currentPins());
+    try {
+      save(topicDemand);
+      savePins(currentPins());
+    } catch (IOException e) {
+      topicDemand.pinned = before.pinned();
+      if (!before.started()) {
+        releaseReplicas(topic.name(), topic.id());
+      }
+      throw e;
+    }
     onChange.run();
   }
 
   /** See {@link OnDemandIndex#drop}. */
   public synchronized void drop(FollowedTopic topic) throws IOException {
+    try {
+      dropAndSave(topic);
+    } catch (IOException e) {
+      // On a full disk, deleting the files first makes room to record the drop.
+      releaseReplicas(topic.name(), topic.id());
+      topics.deleteIndex(topic.name(), topic.id());
+      dropAndSave(topic);
+    }
+  }
+
+  private synchronized void dropAndSave(FollowedTopic topic) throws IOException {
     Map<String, Long> pins = new HashMap<>(savedPins);
     pins.remove(topic.name());
     savePins(pins);
@@ -123,11 +143,15 @@ public final class OnDemandTopics {
     onChange.run();
   }
 
-  private synchronized void release(String name, TopicId id) throws IOException {
+  private synchronized void releaseReplicas(String name, TopicId id) throws IOException {
     indexDemand.drop(name, id);
     savedStates.remove(id);
     // This only releases replicas, so a shutdown need not abort it.
     topics.updateReplicas(name, () -> false);
+  }
+
+  private synchronized void release(String name, TopicId id) throws IOException {
+    releaseReplicas(name, id);
     if (indexDemand.files().exists(id)) {
       indexDemand.files().write(id, StoredDemand.DROPPED);
     }
