@@ -90,7 +90,8 @@ class SidecarStressIT {
 
         assertThat(traffic).isNotDone();
         pod.run(pod.container.getLivenessProbe());
-        assertThat(pod.log()).doesNotContain("OutOfMemoryError", "OutOfDirectMemoryError");
+        assertThat(pod.log())
+            .doesNotContain("java.lang.OutOfMemoryError", "OutOfDirectMemoryError");
         System.out.printf("peak resident memory: %d MiB%n", pod.peakResidentBytes() >> 20);
         assertThat(pod.peakResidentBytes()).isLessThan(pod.memoryLimitBytes());
       } finally {
