@@ -33,6 +33,7 @@ public enum HeapShare {
   LAG_HISTORY(Group.FEATURES, 6.25),
   RETAINED_REQUEST_IDS(Group.FEATURES, 20),
   PINNED_SNAPSHOTS(Group.FEATURES, 4),
+  /** Small, because a parsed request is several times larger than its body. */
   HTTP_BODIES(Group.FEATURES, 3.125),
 
   UNREAD_RESPONSES(Group.CAPS, 12.5),

@@ -19,7 +19,7 @@ enum KafkaMetric implements Metric {
   REQUEST_WINDOW(
       "whence.kafka.request.window.seconds",
       Kind.GAUGE,
-      "How far back retried commits are recognized by their request ID. It falls below `whence.groups.request-window` when memory is short.",
+      "How far back retried commits are recognized by their request ID. It falls when memory is short, unless `whence.groups.request-window` is set.",
       "source"),
   CERTIFICATE_EXPIRES_SECONDS(
       "whence.kafka.client.certificate.expires.seconds",
