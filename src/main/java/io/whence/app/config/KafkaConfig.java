@@ -132,8 +132,8 @@ public interface KafkaConfig {
   Duration maxStaleness();
 
   /**
-   * Interval between fetches once the source has had no query or watch for 30 seconds; at most 1s.
-   * 0 keeps the full rate.
+   * The longest pause between fetches, at most 1s. The source pauses this long after 30 seconds
+   * without a query or watch, and can pause less while it is queried. 0 keeps the full rate.
    */
   @WithDefault("300ms")
   Duration idleFetchInterval();
