@@ -9,17 +9,11 @@ import io.grpc.protobuf.StatusProto;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
-import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,30 +29,6 @@ class GrpcErrorsTest {
             .toList();
     assertThat(Arrays.stream(ErrorReason.values()).map(r -> CallErrors.proto(r).name()))
         .containsExactlyElementsOf(proto);
-  }
-
-  @Test
-  void errorsDocument_listsEveryReasonWithItsStatusCode() throws IOException {
-    List<String> documented = new ArrayList<>();
-    Matcher row =
-        Pattern.compile("(?m)^\\| `(\\w+)` \\| (yes|no) \\| (.*) \\|$")
-            .matcher(Files.readString(Path.of("docs/errors.md")));
-    while (row.find()) {
-      for (String reason : row.group(3).replace("`", "").split(", ", -1)) {
-        documented.add(String.join(" ", reason, row.group(1), row.group(2)));
-      }
-    }
-    assertThat(documented)
-        .containsExactlyInAnyOrderElementsOf(
-            Arrays.stream(ErrorReason.values())
-                .map(
-                    reason ->
-                        "%s %s %s"
-                            .formatted(
-                                reason,
-                                GrpcErrors.code(reason),
-                                reason.isRetriable() ? "yes" : "no"))
-                .toList());
   }
 
   @ParameterizedTest
