@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates one partition's records per time bucket as the distance between the offsets that
- * ListOffsets returns for the bucket's edges. The edges are looked up in order, one per round,
- * because a result also serves every later edge up to its own timestamp. Quiet periods and the time
- * after the last record therefore cost nothing. Not thread-safe.
+ * ListOffsets returns for the bucket's edges. A result also serves every later edge up to its own
+ * timestamp, so quiet periods and the time after the last record cost little. A round therefore
+ * looks up more edges only as their predecessors keep needing lookups. Not thread-safe.
  */
 public final class EdgeSearch {
   /** The clock difference between a producer and this server that is still normal. */
@@ -27,6 +27,9 @@ public final class EdgeSearch {
   private final boolean checksTimestamps;
   private int foundEdges;
   private int lookupCount;
+
+  /** The edges below this one have been requested or skipped. */
+  private int requestedEdges;
 
   /**
    * The settings that the partitions of one request share.
@@ -128,11 +131,30 @@ public final class EdgeSearch {
     if (rangeEndsHere || previous.offset() >= range.endOffset()) {
       return LOG_END;
     }
-    boolean isCached = cached(log, edgeMs(edge)) != null;
+    if (edge >= requestedEdges && cached(log, edgeMs(edge)) == null) {
+      requestFrom(log, edge);
+    }
     ListedOffset found = lookUp(log, edgeMs(edge));
-    lookupCount += isCached ? 0 : 1;
     // Only a truncation during the search can move an edge backwards.
     return found.offset() < previous.offset() ? previous : found;
+  }
+
+  /**
+   * Requests an edge and its successors: one for each lookup so far, but only as many as the
+   * remaining offsets would fill at the same rate.
+   */
+  private void requestFrom(RemoteLog log, int first) {
+    long passed = first == 0 ? 0 : offset(first - 1) - offset(0);
+    double share =
+        passed == 0 ? 0 : Math.min(1, (double) (range.endOffset() - offset(first - 1)) / passed);
+    requestedEdges =
+        Math.max(first + 1, Math.min(edges.length - 1, first + (int) (share * (lookupCount - 1))));
+    for (int edge = first; edge < requestedEdges; edge++) {
+      if (cached(log, edgeMs(edge)) == null) {
+        log.expect(edgeMs(edge));
+        lookupCount++;
+      }
+    }
   }
 
   /** Ignores a cached record that was deleted, because another one is now the first. */

@@ -5,12 +5,14 @@ import io.whence.model.LogBounds;
 import io.whence.model.LogStartSample;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteLog {
   /**
-   * The maximum number of timestamps to look up per partition. Each needs its own ListOffsets round
-   * trip, which delays other requests.
+   * The maximum number of timestamps to look up per partition. Each needs its own ListOffsets
+   * request, which delays other requests.
    */
   static final int MAX_TIMESTAMPS = 256;
 
@@ -70,6 +72,10 @@ public final class RemoteLog {
   private final Map<Long, Brokers.ListedOffset> listedOffsets = new HashMap<>();
   private final Set<Long> pendingTimestamps = new LinkedHashSet<>();
   private final Set<Long> hintTimestamps = new HashSet<>();
+
+  /** The timestamps to look up together with the log start offset. */
+  private final List<Long> expectedTimestamps = new ArrayList<>(0);
+
   private final Map<Scan.Spec, Scan> scans = new LinkedHashMap<>();
 
   /**
@@ -91,7 +97,10 @@ public final class RemoteLog {
    * The most recently fetched batches. They are kept until their round is released, because a
    * lookup often continues where its last scan ended.
    */
-  private @Nullable Chunk chunk;
+  private final List<Chunk> chunks = new ArrayList<>(0);
+
+  private long lastProbeOffsets;
+  private int lastProbeBytes;
 
   /** Whether the leader has answered a ListOffsets request by timestamp since the last fetch. */
   private boolean searchedByTime;
@@ -146,13 +155,32 @@ public final class RemoteLog {
             >= MAX_TIMESTAMPS + hintTimestamps.size()) {
       throw limitExceeded(MAX_TIMESTAMPS + " ListOffsets requests");
     }
+    queue(timestampMs);
+    throw pendingOrFailure(() -> listedOffsets.containsKey(timestampMs));
+  }
+
+  private void queue(long timestampMs) {
     if (!pendingTimestamps.contains(timestampMs)) {
       if (pendingTimestamps.size() > 1) {
         request.memory().reserve(LIST_OFFSET_BYTES);
       }
       pendingTimestamps.add(timestampMs);
     }
-    throw pendingOrFailure(() -> listedOffsets.containsKey(timestampMs));
+  }
+
+  /** Requests a timestamp early, so that a later {@link #listOffset} needs no round of its own. */
+  void expect(long timestampMs) {
+    if (timestampMs <= 0 || listedOffsets.containsKey(timestampMs)) {
+      return;
+    }
+    if (bounds == null) {
+      if (expectedTimestamps.size() < 2) {
+        expectedTimestamps.add(timestampMs);
+      }
+    } else if (bounds.logStartOffset() < bounds.endOffset()
+        && listedOffsets.size() + pendingTimestamps.size() < MAX_TIMESTAMPS) {
+      queue(timestampMs);
+    }
   }
 
   /** Returns the offset of a time, or 0 if the request has used all of its hints. */
@@ -261,7 +289,11 @@ public final class RemoteLog {
   }
 
   private void passFetchedRecordsTo(Scan scan) {
-    if (chunk != null && failure == null) {
+    chunks.forEach(chunk -> pass(chunk, scan));
+  }
+
+  private void pass(Chunk chunk, Scan scan) {
+    if (failure == null) {
       chunk.passRecordsTo(scan, request.cursor(), request.cancellation());
     }
   }
@@ -275,6 +307,12 @@ public final class RemoteLog {
     if (failure != null) {
       return;
     }
+    Brokers.ListedOffset end = listedOffsets.get(Brokers.LATEST);
+    // A search that ran before the log end was read could miss a record below that end.
+    if (end != null && end.offset() > 0) {
+      pendingTimestamps.addAll(expectedTimestamps);
+      expectedTimestamps.clear();
+    }
     for (long timestampMs : pendingTimestamps) {
       round.listOffset(
           this,
@@ -285,7 +323,7 @@ public final class RemoteLog {
             searchedByTime |= timestampMs >= 0;
           });
     }
-    Brokers.ListedOffset end = listedOffsets.get(Brokers.LATEST);
+
     if (bounds != null || end == null) {
       return;
     }
@@ -303,7 +341,7 @@ public final class RemoteLog {
   }
 
   void dropFetchedBatches() {
-    chunk = null;
+    chunks.clear();
   }
 
   private void setBounds(long start, long end) {
@@ -337,11 +375,13 @@ public final class RemoteLog {
    * did not include that offset.
    */
   Optional<TimestampBlock> copyFetchedTimestamps(long offset) {
-    return chunk == null || !chunk.covers(offset)
-        ? Optional.empty()
-        : Optional.of(
-            TimestampBlock.of(
-                chunk, offset, bounds().endOffset(), request.cursor(), request.cancellation()));
+    return chunks.stream()
+        .filter(chunk -> chunk.covers(offset))
+        .findFirst()
+        .map(
+            chunk ->
+                TimestampBlock.of(
+                    chunk, offset, bounds().endOffset(), request.cursor(), request.cancellation()));
   }
 
   void requireReadAccess() {
@@ -350,16 +390,42 @@ public final class RemoteLog {
     }
   }
 
-  /**
-   * Returns the pending scan with the highest priority. Only one can run per round, because a Fetch
-   * request can name a partition only once.
-   */
+  /** Returns the pending scan with the highest priority. */
   Optional<Scan> nextScan() {
     return failure != null
         ? Optional.empty()
         : scans.values().stream()
             .filter(scan -> scan.isPending() && !passiveScans.contains(scan))
             .min(PRIORITY);
+  }
+
+  /**
+   * Returns the probes that can share a round with {@link #nextScan}. It omits those that the fetch
+   * of an earlier probe will probably cover, so it is empty until a fetch has shown how far one
+   * reaches.
+   */
+  List<Scan> furtherProbes() {
+    if (failure != null || lastProbeOffsets == 0) {
+      return List.of();
+    }
+    List<Scan> probes = new ArrayList<>();
+    for (Scan probe :
+        scans.values().stream()
+            .filter(scan -> scan.isPending() && scan.isExemptFromBudget())
+            .sorted(PRIORITY)
+            .toList()) {
+      if (probes.isEmpty()
+          || Math.abs(probe.position() - probes.get(probes.size() - 1).position())
+              >= lastProbeOffsets) {
+        probes.add(probe);
+      }
+    }
+    return probes.subList(Math.min(1, probes.size()), probes.size());
+  }
+
+  /** Returns the likely size of a probe's response, which has a whole batch whatever its limit. */
+  int probeBytes() {
+    return Math.max(minFetchBytes, lastProbeBytes);
   }
 
   int minFetchBytes() {
@@ -410,8 +476,12 @@ public final class RemoteLog {
     }
     sampledBytes += batches.sizeBytes();
     sampledOffsets += batches.offsetCount();
-    chunk = batches;
-    scans.values().forEach(this::passFetchedRecordsTo);
+    if (scan.isExemptFromBudget()) {
+      lastProbeOffsets = batches.offsetCount();
+      lastProbeBytes = batches.sizeBytes();
+    }
+    chunks.add(batches);
+    scans.values().forEach(each -> pass(batches, each));
     return true;
   }
 

@@ -1,6 +1,7 @@
 package io.whence.remote;
 
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.whence.model.CallMemory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -209,7 +210,9 @@ public final class RemoteReads {
     Round round = new Round(Duration.ofNanos(Math.max(1, timeoutNanos)), memory);
     logs.forEach(log -> log.planLookups(round));
     List<PendingScan> pendingScans = pendingScans();
-    addFetches(round, selectProbes(pendingScans), roundBytes);
+    List<PendingScan> probes = selectProbes(pendingScans);
+    addFetches(round, probes, roundBytes);
+    probes.forEach(probe -> addFurtherProbes(round, probe.log()));
     if (round.isEmpty() && !pendingScans.isEmpty()) {
       Scan.Purpose purposeToRun =
           pendingScans.stream()
@@ -257,9 +260,11 @@ public final class RemoteReads {
     long roundNanos = System.nanoTime() - roundStartNanos;
     delayNanos += Math.max(0, roundNanos - SLOW_ROUND_NANOS);
     if (round.requestedBytes() >= roundBytes / 2) {
+      // Fewer, larger rounds save round trips, as long as none becomes slow.
+      int growth = (int) Longs.constrainToRange(SLOW_ROUND_NANOS / (roundNanos + 1), 2, 8);
       roundBytes =
           roundNanos < SLOW_ROUND_NANOS
-              ? Math.min(2 * roundBytes, maxRoundBytes)
+              ? Math.min(growth * roundBytes, maxRoundBytes)
               : Math.max(roundBytes / 2, MIN_ROUND_BYTES);
     }
   }
@@ -365,6 +370,18 @@ public final class RemoteReads {
       }
       addFetch(round, pending.log(), pending.scan(), bytes);
       remainingBytes -= bytes;
+    }
+  }
+
+  private void addFurtherProbes(Round round, RemoteLog log) {
+    long limit =
+        limits.polling()
+            ? Math.min(roundBytes, sourceLimits.scanBytes() - probedBytes)
+            : roundBytes;
+    for (Scan probe : log.furtherProbes()) {
+      if ((long) round.requestedBytes() + log.probeBytes() <= limit) {
+        addFetch(round, log, probe, log.probeBytes());
+      }
     }
   }
 

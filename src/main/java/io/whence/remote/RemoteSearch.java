@@ -88,6 +88,19 @@ public final class RemoteSearch {
     return log.limits().maxBytes().orElse(1) > 0;
   }
 
+  /** Announces a search for the first record at or after a time, which saves it a round. */
+  public void expect(long timestampMs) {
+    log.expect(timestampMs);
+  }
+
+  /** Announces a search for a window. */
+  public void expect(TimeWindow window) {
+    log.expect(window.fromMs());
+    if (log.limits().allowBounded()) {
+      log.expect(window.toMs());
+    }
+  }
+
   private long end() {
     return bounds().endOffset();
   }

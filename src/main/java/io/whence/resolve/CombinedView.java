@@ -95,6 +95,11 @@ public final class CombinedView implements LogView {
 
   @Override
   public Bounded<Resolution> resolve(Position position) {
+    if (local == null && position instanceof Position.AtOrAfter after) {
+      remote().expect(after.targetTimestampMs());
+    } else if (local == null && position instanceof Position.AtOrBefore before) {
+      remote().expect(before.targetTimestampMs() + 1);
+    }
     return lookup(
         log -> new Bounded<>(RESOLVER.resolve(log, position, isolation, cancellation), null),
         search -> {
@@ -121,6 +126,9 @@ public final class CombinedView implements LogView {
 
   @Override
   public Bounded<WindowResolution> resolveWindow(PartitionResolver resolver, TimeWindow window) {
+    if (local == null) {
+      remote().expect(window);
+    }
     return lookup(
         log -> new Bounded<>(resolver.resolveWindow(log, window, isolation, cancellation), null),
         search -> {

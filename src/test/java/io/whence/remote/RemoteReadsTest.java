@@ -78,17 +78,39 @@ class RemoteReadsTest {
   @Test
   void timestampLookupWithZeroScanByteLimit_succeedsWithBatchedBrokerRequests() {
     assertThat(ALL.stream().map(run(0, false, log -> offsetAt(log, T + 777)))).containsOnly(777L);
-    assertThat(broker.rounds).isEqualTo(4);
+    assertThat(broker.rounds).isEqualTo(3);
     assertThat(broker.fetchedBytes).isLessThan(ALL.size() * 21_000L);
   }
 
   @Test
   void matchingRecordDeletedDuringTimestampLookup_failsWithRetriableError() {
     broker.startAtNextSearch = 900;
-    Function<LogView, Long> lookup = log -> offsetAt(log, T + 777);
+    Function<LogView, Long> lookup =
+        log -> {
+          var unused = log.bounds();
+          return offsetAt(log, T + 777);
+        };
 
     assertFails(() -> run(0, false, lookup).apply(ALL.get(0)), ErrorReason.LEADER_UNAVAILABLE);
     assertThat(run(0, false, lookup).apply(ALL.get(0))).isEqualTo(900);
+  }
+
+  @Test
+  void matchingRecordDeletedBeforeTheLogStartIsRead_resultAgreesWithTheBounds() {
+    broker.startAtNextSearch = 900;
+
+    assertThat(
+            run(0, false, log -> List.of(offsetAt(log, T + 777), log.bounds().logStartOffset()))
+                .apply(ALL.get(0)))
+        .containsExactly(900L, 900L);
+  }
+
+  @Test
+  void manyProbesInOnePartition_shareRounds() {
+    Function<Integer, Long> offsets = lookUpTimestamps(250, Cancellation.NONE);
+
+    assertThat(IntStream.range(0, 250)).allMatch(i -> offsets.apply(i) == (long) i);
+    assertThat(broker.rounds).isLessThanOrEqualTo(5);
   }
 
   @Test
@@ -316,7 +338,7 @@ class RemoteReadsTest {
         };
 
     assertFails(() -> lookUpTimestamps(200, afterFirstFetch), ErrorReason.DEADLINE_EXCEEDED);
-    assertThat(broker.rounds).isEqualTo(4);
+    assertThat(broker.rounds).isEqualTo(3);
   }
 
   @Test

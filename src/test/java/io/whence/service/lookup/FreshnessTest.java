@@ -197,7 +197,7 @@ class FreshnessTest extends TimestampLookupFixture {
     send(request(query("loading"), query("loading", 1, 1)));
     loop.runWork();
 
-    assertThat(broker.rounds).isEqualTo(4);
+    assertThat(broker.rounds).isEqualTo(3);
     assertThat(results().get(0).getOffset()).isZero();
     assertThat(results().get(0).getOrigin()).isEqualTo(Origin.ORIGIN_MEMORY);
     for (TimestampAnswer answer :
