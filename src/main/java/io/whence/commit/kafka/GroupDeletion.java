@@ -9,7 +9,7 @@ import io.whence.commit.rules.CommitFailures;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaErrors;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.OffsetBatches;
 import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;

@@ -5,7 +5,7 @@ import io.whence.commit.GroupKind;
 import io.whence.commit.Membership;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;

@@ -9,7 +9,7 @@ import io.whence.commit.GroupReadResult;
 import io.whence.commit.GroupState;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;

@@ -4,7 +4,7 @@ import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;

@@ -3,7 +3,7 @@ package io.whence.commit.kafka;
 import io.whence.commit.Membership;
 import io.whence.commit.Membership.Member;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;

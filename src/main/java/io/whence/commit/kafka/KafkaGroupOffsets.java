@@ -23,9 +23,9 @@ import io.whence.commit.kafka.cluster.SharingOptions;
 import io.whence.commit.kafka.cluster.StateTopic;
 import io.whence.commit.kafka.cluster.StateTopicSetup;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.kafka.protocol.commit.ProtocolClient;
 import io.whence.kafka.protocol.commit.SharedReads;
@@ -161,6 +161,20 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
       admins.forEach(ReconnectingAdmin::close);
       throw e;
     }
+  }
+
+  /** Opens the offsets of a single command, which needs no separate admin clients. */
+  public static KafkaGroupOffsets openWith(
+      ReconnectingAdmin admin,
+      KafkaGroupOptions options,
+      ClientFactory clients,
+      ThreadFactory threads) {
+    return new KafkaGroupOffsets(options, clients, threads, admin, admin, Optional.empty());
+  }
+
+  /** Starts connecting before the first commit. */
+  public void connect() {
+    options.executor().execute(client::connect);
   }
 
   private static StateTopic stateTopic(

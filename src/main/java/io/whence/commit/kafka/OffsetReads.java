@@ -4,7 +4,7 @@ import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupState;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.Backoff;
 import io.whence.kafka.protocol.commit.SharedReads;
 import io.whence.model.Cancellation;

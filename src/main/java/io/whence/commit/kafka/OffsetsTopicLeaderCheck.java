@@ -2,7 +2,7 @@ package io.whence.commit.kafka;
 
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.List;
@@ -48,11 +48,7 @@ final class OffsetsTopicLeaderCheck {
   KafkaFuture<TopicDescription> describe(Deadline deadline) {
     var options = new DescribeTopicsOptions().timeoutMs(deadline.remainingMs());
     return Objects.requireNonNull(
-        admin
-            .client()
-            .describeTopics(List.of(OffsetsHistory.TOPIC), options)
-            .topicNameValues()
-            .get(OffsetsHistory.TOPIC),
+        admin.topics().describe(List.of(OffsetsHistory.TOPIC), options).get(OffsetsHistory.TOPIC),
         "the requested topic");
   }
 

@@ -5,7 +5,7 @@ import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.ShareOffset;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.TopicPartition;
 import io.whence.source.BrokerWait;
 import java.util.ArrayList;

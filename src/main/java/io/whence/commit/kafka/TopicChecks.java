@@ -10,8 +10,8 @@ import io.whence.commit.rules.CommitRules;
 import io.whence.commit.rules.EntryPrecheck;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicIds;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.kafka.protocol.commit.SharedReads;
 import io.whence.model.ErrorReason;
@@ -72,8 +72,7 @@ final class TopicChecks {
    * @param prechecks for each entry, in order, either its topic ID and log bounds or the error that
    *     rejects it
    * @param committed the group's committed offsets, read with {@code require_stable}; present only
-   *     if cached topic descriptions were used, because the offsets are then fetched together with
-   *     the log bounds
+   *     if they were fetched together with the log bounds
    */
   record TopicCheckResult(List<EntryPrecheck> prechecks, Optional<Group> committed) {}
 
@@ -85,27 +84,37 @@ final class TopicChecks {
 
   /** Checks entries, in a single round trip if their topics are cached. */
   TopicCheckResult check(CommitRequest request, Deadline deadline, WriteGate.Ticket ticket) {
-    if (!request.partitionCounts().isEmpty() || !ticket.unavailablePartitions().isEmpty()) {
+    if (!ticket.unavailablePartitions().isEmpty()) {
       return new TopicCheckResult(precheck(request, deadline, ticket), Optional.empty());
     }
-    // Describing new topics first saves AdminClient's slower requests for the log bounds.
-    boolean hasNewTopic =
-        request.entries().stream()
-            .anyMatch(entry -> cache.getIfPresent(entry.partition().topic()) == null);
     Supplier<DescribedTopics> topics =
         Suppliers.memoize(() -> describeTopics(request.entries(), deadline));
-    if (hasNewTopic && !ticket.hasWaited()) {
-      var unused = topics.get();
+    // Describing the topics first saves AdminClient's slower requests for the log bounds.
+    boolean needsDescriptions =
+        !request.partitionCounts().isEmpty()
+            || request.entries().stream()
+                .anyMatch(
+                    entry ->
+                        needsFreshDescription(entry)
+                            || cache.getIfPresent(entry.partition().topic()) == null);
+    Map<String, TopicDescription> known = cache.asMap();
+    if (needsDescriptions) {
+      known = ticket.hasWaited() ? Map.of() : topics.get().described();
     }
-    return fromCache(request.group(), request.entries(), deadline, ticket)
+    return checkInOneRoundTrip(request, known, deadline, ticket)
         .orElseGet(
             () ->
                 new TopicCheckResult(
                     precheck(request, topics.get(), deadline, ticket), Optional.empty()));
   }
 
-  private Optional<TopicCheckResult> fromCache(
-      String group, List<CommitEntry> entries, Deadline deadline, WriteGate.Ticket ticket) {
+  /** Returns empty if an entry fails a check, or if a broker fails. */
+  private Optional<TopicCheckResult> checkInOneRoundTrip(
+      CommitRequest request,
+      Map<String, TopicDescription> topics,
+      Deadline deadline,
+      WriteGate.Ticket ticket) {
+    List<CommitEntry> entries = request.entries();
     List<EntryPrecheck> prechecks = new ArrayList<>(entries.size());
     Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders = new HashMap<>();
     Set<org.apache.kafka.common.TopicPartition> distinctPartitions =
@@ -113,9 +122,9 @@ final class TopicChecks {
     TopicDescription topic = null;
     for (CommitEntry entry : entries) {
       if (topic == null || !topic.name().equals(entry.partition().topic())) {
-        topic = cache.getIfPresent(entry.partition().topic());
+        topic = topics.get(entry.partition().topic());
       }
-      if (topic == null || needsFreshDescription(entry)) {
+      if (topic == null || !hasExpectedCount(topic, request.partitionCounts())) {
         return Optional.empty();
       }
       EntryPrecheck precheck = precheck(entry, topic);
@@ -130,11 +139,26 @@ final class TopicChecks {
         leaders.computeIfAbsent(leader, node -> new ArrayList<>()).add(partition);
       }
     }
-    var partitions = List.copyOf(distinctPartitions);
+    return readSnapshot(
+        request.group(), prechecks, List.copyOf(distinctPartitions), leaders, deadline, ticket);
+  }
+
+  private static boolean hasExpectedCount(TopicDescription topic, Map<String, Integer> counts) {
+    Integer expected = counts.get(topic.name());
+    return expected == null || expected == topic.partitions().size();
+  }
+
+  private Optional<TopicCheckResult> readSnapshot(
+      String group,
+      List<EntryPrecheck> prechecks,
+      List<org.apache.kafka.common.TopicPartition> partitions,
+      Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders,
+      Deadline deadline,
+      WriteGate.Ticket ticket) {
     var response = requests.trySnapshot(group, partitions, leaders, deadline);
     if (response.isEmpty()) {
       // The coordinator or a leader has probably moved.
-      entries.forEach(entry -> cache.invalidate(entry.partition().topic()));
+      partitions.forEach(partition -> cache.invalidate(partition.topic()));
       ticket.defer();
     }
     return response
@@ -236,13 +260,12 @@ final class TopicChecks {
         entries.stream().map(entry -> entry.partition().topic()).collect(Collectors.toSet());
     Map<String, KafkaFuture<TopicDescription>> responses =
         admin
-            .client()
-            .describeTopics(
+            .topics()
+            .describe(
                 names,
                 new DescribeTopicsOptions()
                     .includeAuthorizedOperations(true)
-                    .timeoutMs(deadline.remainingMs()))
-            .topicNameValues();
+                    .timeoutMs(deadline.remainingMs()));
     DescribedTopics topics = new DescribedTopics(new HashMap<>(), new HashMap<>());
     responses.forEach(
         (topic, response) -> {

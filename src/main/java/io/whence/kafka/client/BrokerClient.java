@@ -44,7 +44,11 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * thread-safe, except where noted.
  */
 public final class BrokerClient implements AutoCloseable {
-  private static final int MAX_IN_FLIGHT = 5;
+  private static final int MAX_IN_FLIGHT = 32;
+
+  /** In a larger cluster, a client connects to a broker only when it has a request for it. */
+  private static final int MAX_EARLY_CONNECTIONS = 8;
+
   private static final long MAX_POLL_MS = 1_000;
 
   /** How long a new client checks every millisecond whether its bootstrap names have resolved. */
@@ -99,6 +103,25 @@ public final class BrokerClient implements AutoCloseable {
             MetadataRecoveryStrategy.forName(config.getString(METADATA_RECOVERY_STRATEGY_CONFIG)),
             ClientUtils.bootstrapConfiguration(config, bootstrap),
             config.getBoolean(METADATA_CLUSTER_CHECK_ENABLE_CONFIG));
+  }
+
+  /** Connects to the factory's starting point, if it has one, instead of a bootstrap server. */
+  BrokerClient start() {
+    factory
+        .startingPoint()
+        .filter(
+            start ->
+                metadata.startFrom(
+                    start, connector.config().getList(BOOTSTRAP_SERVERS_CONFIG), nowMs()))
+        .filter(start -> start.brokers().size() <= MAX_EARLY_CONNECTIONS)
+        .ifPresent(start -> start.brokers().forEach(this::ready));
+    return this;
+  }
+
+  /** Returns the bytes received so far, including those of incomplete responses. */
+  public long receivedBytes() {
+    var total = metrics.metric(metrics.metricName("incoming-byte-total", "whence-metrics"));
+    return total == null ? 0 : ((Number) total.metricValue()).longValue();
   }
 
   /** Returns a broker's ID and address, for error messages. */
@@ -160,6 +183,16 @@ public final class BrokerClient implements AutoCloseable {
   /** Returns whether the last connection to a broker failed or was lost. */
   public boolean hasFailed(Node broker) {
     return client.connectionFailed(broker);
+  }
+
+  /** Returns whether a connection was started, and has neither become ready nor failed. */
+  public boolean isConnecting() {
+    return metadata.fetch().nodes().stream()
+        .anyMatch(
+            broker ->
+                client.connectionDelay(broker, nowMs()) > 0
+                    && !hasFailed(broker)
+                    && versions(broker).isEmpty());
   }
 
   /** Returns whether requests to a broker are being held back because of a quota. */

@@ -1,10 +1,10 @@
 package io.whence.kafka.client;
 
 import io.whence.kafka.KafkaFault;
-import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicObserver;
 import io.whence.kafka.connection.ClientCredentials;
 import io.whence.kafka.connection.KafkaClients;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +58,7 @@ public final class ClientFactory {
   private final Network network;
   private final @Nullable ClientCredentials credentials;
   private volatile List<InetSocketAddress> knownBrokers = List.of();
+  private volatile @Nullable StartingPoint startingPoint;
   private volatile TopicObserver observer = (topic, id, partitionCount) -> {};
 
   /** When the last throttle time of a request quota ends, by broker ID. */
@@ -131,6 +132,25 @@ public final class ClientFactory {
   public Optional<String> knownServers() {
     return Optional.of(String.join(",", bootstrapServers(List.of())))
         .filter(servers -> !servers.isEmpty());
+  }
+
+  /** Brokers whose IDs and addresses are as recent as a client's own metadata would be. */
+  record StartingPoint(String clusterId, List<Node> brokers, long expiryMs) {}
+
+  /** Lets the clients of the next 30 seconds skip the connection to a bootstrap server. */
+  public void startFrom(String clusterId, Collection<Node> brokers) {
+    startingPoint =
+        new StartingPoint(
+            clusterId,
+            brokers.stream().filter(broker -> !broker.isEmpty()).toList(),
+            network.time().milliseconds() + METADATA_AGE_MS);
+  }
+
+  Optional<StartingPoint> startingPoint() {
+    return Optional.ofNullable(startingPoint)
+        .filter(
+            start ->
+                !start.brokers().isEmpty() && network.time().milliseconds() < start.expiryMs());
   }
 
   List<InetSocketAddress> knownBrokers() {

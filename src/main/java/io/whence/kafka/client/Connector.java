@@ -61,7 +61,7 @@ public final class Connector {
     if (lastRejection != null && time().milliseconds() < lastRejection.untilMs()) {
       throw lastRejection.failure();
     }
-    return new BrokerClient(this, factory, onMetadataRequest);
+    return new BrokerClient(this, factory, onMetadataRequest).start();
   }
 
   /** Returns a number that changes when the credentials do. Does not block. */

@@ -23,10 +23,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.ClusterResourceListeners;
 import org.apache.kafka.common.message.FetchResponseData.NodeEndpointCollection;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
@@ -98,6 +100,32 @@ public final class LeaderMetadata extends Metadata {
                     InetSocketAddress.createUnresolved(address.getHostString(), address.getPort()))
             .distinct()
             .toList());
+  }
+
+  /** Takes the place of a bootstrap. Returns false if the client could not recover from it. */
+  synchronized boolean startFrom(
+      ClientFactory.StartingPoint start, List<String> bootstrapServers, long nowMs) {
+    if (rebootstrapEnabled) {
+      bootstrapAddresses =
+          bootstrapServers.stream()
+              .map(
+                  server ->
+                      InetSocketAddress.createUnresolved(
+                          Utils.getHost(server), Utils.getPort(server)))
+              .toList();
+      MetadataResponseData data = new MetadataResponseData().setClusterId(start.clusterId());
+      for (Node broker : start.brokers()) {
+        data.brokers()
+            .add(
+                new MetadataResponseData.MetadataResponseBroker()
+                    .setNodeId(broker.id())
+                    .setHost(broker.host())
+                    .setPort(broker.port()));
+      }
+      super.update(
+          0, new MetadataResponse(data, ProtocolVersions.newest(ApiKeys.METADATA)), false, nowMs);
+    }
+    return rebootstrapEnabled;
   }
 
   /** Replaces the tracked topics, and requests a metadata update if any of the topics is new. */

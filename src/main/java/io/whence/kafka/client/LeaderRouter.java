@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -15,9 +16,9 @@ import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
  * Routes per-partition operations ({@link Routable}) to the partition leaders, and tracks metadata
- * for the topics in use. Each broker has at most one request in flight, so operations that arrive
- * in the meantime are batched into the next request. Confined to the thread of its {@link
- * NetworkLoop}.
+ * for the topics in use. Unless the caller pipelines, each broker has at most one request in
+ * flight, so operations that arrive in the meantime are batched into the next request. Confined to
+ * the thread of its {@link NetworkLoop}.
  */
 public final class LeaderRouter {
   /**
@@ -98,12 +99,20 @@ public final class LeaderRouter {
    * {@link Routable#retry}.
    */
   public Optional<Node> route(Routable operation) {
+    return route(operation, broker -> !busyBrokers.contains(broker));
+  }
+
+  /**
+   * Like {@link #route(Routable)}, but the caller decides which brokers may get another request.
+   */
+  public Optional<Node> route(Routable operation, Predicate<Node> hasCapacity) {
     TopicPartition partition = operation.partition();
     track(partition.topic());
     LeaderMetadata.Location location = metadata().locate(partition, operation.topicId());
     if (location instanceof LeaderMetadata.Leader leader) {
       Node broker = leader.node();
-      if (isReady(broker)) {
+      client.throwIfLoginRejected(broker);
+      if (hasCapacity.test(broker) && client.ready(broker)) {
         return Optional.of(broker);
       }
       if (busyBrokers.contains(broker) || !client.hasFailed(broker)) {
@@ -133,6 +142,10 @@ public final class LeaderRouter {
   public boolean canPipeline(Node broker) {
     client.throwIfLoginRejected(broker);
     return client.ready(broker);
+  }
+
+  public boolean isThrottled(Node broker) {
+    return client.isThrottled(broker);
   }
 
   /** Requests new metadata, which Kafka's client fetches after its retry backoff. */

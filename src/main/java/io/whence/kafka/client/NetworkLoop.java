@@ -115,6 +115,14 @@ public final class NetworkLoop<T> implements AutoCloseable {
     }
   }
 
+  /** Starts the thread before the first work arrives, so that its client can connect. */
+  public synchronized void start() {
+    if (task == null && !closed) {
+      task = new BackgroundTask(threads, this::run);
+      task.start();
+    }
+  }
+
   private void startOrReject() {
     KafkaFault rejection;
     synchronized (this) {
@@ -124,8 +132,7 @@ public final class NetworkLoop<T> implements AutoCloseable {
       if (!closed
           && (nowMs() >= rejectUntilMs
               || connector.credentialsVersion() != failedCredentialsVersion)) {
-        task = new BackgroundTask(threads, this::run);
-        task.start();
+        start();
         return;
       }
       rejection = closed ? CLOSED : lastFailure;

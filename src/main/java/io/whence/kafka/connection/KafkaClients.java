@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -14,6 +15,7 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.KafkaAdminClient;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.SslConfigs;
@@ -76,6 +78,12 @@ public final class KafkaClients {
     } finally {
       installed.cancel(false);
     }
+  }
+
+  /** Returns the cluster ID that an admin client knows. Its API would send a request for it. */
+  static Optional<String> clusterId(Admin admin) {
+    var cluster = (Cluster) PrivateField.ADMIN_CLUSTER.get(PrivateField.ADMIN_METADATA.get(admin));
+    return Optional.ofNullable(cluster.clusterResource().clusterId());
   }
 
   /** Creates a consumer of the classic protocol, which does not connect before its first use. */

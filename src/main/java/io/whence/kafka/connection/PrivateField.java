@@ -4,6 +4,7 @@ import java.lang.reflect.Field;
 import java.util.Objects;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.admin.KafkaAdminClient;
+import org.apache.kafka.clients.admin.internals.AdminMetadataManager;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.internals.ClassicKafkaConsumer;
 import org.apache.kafka.clients.consumer.internals.ConsumerNetworkClient;
@@ -13,15 +14,18 @@ import org.apache.kafka.common.security.authenticator.SaslClientAuthenticator;
 
 /**
  * The private fields of kafka-clients that this package uses, because the library has no setting
- * for a client's channel builder or response size. If an upgrade removes one, no client can be
- * created.
+ * for a client's channel builder or response size, and no accessor for its cluster ID. If an
+ * upgrade removes one, no client can be created.
  */
 enum PrivateField {
   ADMIN_NETWORK(KafkaAdminClient.class, "client"),
+  ADMIN_METADATA(KafkaAdminClient.class, "metadataManager"),
+  ADMIN_CLUSTER(AdminMetadataManager.class, "cluster"),
   CONSUMER_DELEGATE(KafkaConsumer.class, "delegate"),
   CONSUMER_CLIENT(ClassicKafkaConsumer.class, "client"),
   CONSUMER_NETWORK(ConsumerNetworkClient.class, "client"),
   SELECTOR(NetworkClient.class, "selector"),
+
   CHANNEL_BUILDER(Selector.class, "channelBuilder"),
   TRANSPORT(KafkaChannel.class, "transportLayer"),
   AUTHENTICATOR(KafkaChannel.class, "authenticator"),

@@ -103,7 +103,8 @@ final class BrokerScan implements RecordScan {
       }
     }
     cancellation.check();
-    if (System.nanoTime() - lastTopicCheckNanos > TOPIC_CHECK_NANOS) {
+    if (System.nanoTime() - lastTopicCheckNanos > TOPIC_CHECK_NANOS
+        && (fetcher.fetchedByName() || fetcher.currentFault().isPresent())) {
       checkTopicsIfPossible();
     }
   }
@@ -125,7 +126,7 @@ final class BrokerScan implements RecordScan {
    */
   private void checkTopicsIfPossible() {
     try {
-      verifyTopics();
+      checkTopics();
     } catch (WhenceException e) {
       lastTopicCheckNanos = System.nanoTime();
       if (!e.reason().isRetriable()) {
@@ -141,6 +142,12 @@ final class BrokerScan implements RecordScan {
 
   @Override
   public void verifyTopics() {
+    if (fetcher.fetchedByName()) {
+      checkTopics();
+    }
+  }
+
+  private void checkTopics() {
     try (KafkaWait unused = KafkaWait.begin()) {
       topicCheck.run();
     }

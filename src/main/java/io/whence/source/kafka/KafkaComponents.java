@@ -69,6 +69,12 @@ final class KafkaComponents {
   private final DownloadLedger downloads = new DownloadLedger(System::nanoTime);
   final RecordReads recordReads;
   final LeaderClient leaders;
+
+  /**
+   * Lists log bounds. On a server it never fetches, so that other calls and quotas cannot delay it.
+   */
+  private final LeaderClient bounds;
+
   private final LogEndClient logEnds;
   final Confirmations confirmations;
   final Retries<String> topicRetries;
@@ -119,7 +125,8 @@ final class KafkaComponents {
     this.options = options;
     this.clients = new ClientFactory(options.client());
     this.admin = new KafkaAdmin(clients, options.timing().request());
-    this.leaders = newLeaderClient();
+    this.leaders = newLeaderClient("lookups");
+    this.bounds = options.timing().refresh().isZero() ? leaders : newLeaderClient("bounds");
     this.logEnds = newLogEndClient();
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
@@ -190,9 +197,9 @@ final class KafkaComponents {
             .toList());
   }
 
-  private LeaderClient newLeaderClient() {
+  private LeaderClient newLeaderClient(String role) {
     return new LeaderClient(
-        "lookups",
+        role,
         clients,
         options.timing().request(),
         options.limits().scanBytes(),
@@ -208,6 +215,7 @@ final class KafkaComponents {
         name,
         servedTopics,
         admin,
+        bounds,
         metadataChecks,
         options.timing(),
         bytes -> downloads.add(DownloadPurpose.READ, bytes));
@@ -429,6 +437,8 @@ final class KafkaComponents {
         writer.close();
       }
       leaders.close();
+      bounds.close();
+      recordReads.connections().close();
       logEnds.close();
       compactions.close();
       refresh.close();

@@ -6,6 +6,7 @@ import io.whence.cluster.Cluster;
 import io.whence.decode.EventTimeSetting;
 import io.whence.kafka.AdminResults;
 import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
@@ -35,6 +36,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -106,6 +108,32 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
    */
   public ClientFactory clients() {
     return components.clients;
+  }
+
+  /** Returns the source's admin client, which a command shares to save connections. */
+  public ReconnectingAdmin admin() {
+    return components.admin.client();
+  }
+
+  /**
+   * Starts opening the connections of a command, all at once, after the topics were listed.
+   *
+   * @param topics those that it is known to read
+   */
+  public void connect(Set<BrokerUse> uses, Collection<String> topics) {
+    components.admin.shareListedLeaders();
+    if (uses.contains(BrokerUse.LOOKUPS)) {
+      components.leaders.connect();
+    }
+    if (uses.contains(BrokerUse.READS)) {
+      components
+          .recordReads
+          .connections()
+          .connect(topics, components.options.resources().threads());
+    }
+    if (uses.contains(BrokerUse.APPENDS) && components.writer != null) {
+      components.writer.connect();
+    }
   }
 
   @Override

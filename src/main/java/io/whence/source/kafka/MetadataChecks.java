@@ -91,6 +91,8 @@ final class MetadataChecks implements AutoCloseable {
   /** When the in-flight DescribeTopics request was sent, or {@link #IDLE}. */
   private volatile long sentNanos = IDLE;
 
+  private volatile Set<String> sentTopics = Set.of();
+
   /**
    * Topic metadata that differs from the cached topic, together with the checks to complete after
    * the cache has been updated.
@@ -139,7 +141,9 @@ final class MetadataChecks implements AutoCloseable {
    * invalidated.
    */
   void onTopicQueried(FollowedTopic topic) {
-    if (topic.invalidation() != null || topic.status().ageMs(System.nanoTime()) >= INTERVAL_MS) {
+    if (topic.invalidation() != null
+        || (topic.status().ageMs(System.nanoTime()) >= INTERVAL_MS
+            && !sentTopics.contains(topic.name()))) {
       checkSoon(topic.name());
     }
   }
@@ -149,6 +153,7 @@ final class MetadataChecks implements AutoCloseable {
     if (!queuedChecks.containsKey(name)
         && (topics.find(name).isPresent() || tryAdmitUnknownTopic(name))) {
       var unused = queue(name);
+      task.wakeUp();
     }
   }
 
@@ -225,15 +230,14 @@ final class MetadataChecks implements AutoCloseable {
 
   private Map<String, CompletableFuture<Void>> queueNow(List<String> names) {
     Map<String, CompletableFuture<Void>> checks = Maps.toMap(names, this::queue);
+    task.wakeUp(); // Only now, so that the topics share one request.
+
     clientWaitingSignal.release();
     return checks;
   }
 
   private CompletableFuture<Void> queue(String name) {
-    CompletableFuture<Void> check =
-        queuedChecks.computeIfAbsent(name, key -> new CompletableFuture<>());
-    task.wakeUp();
-    return check;
+    return queuedChecks.computeIfAbsent(name, key -> new CompletableFuture<>());
   }
 
   private Map<String, WhenceException> failures(Map<String, CompletableFuture<Void>> checks) {
@@ -322,6 +326,7 @@ final class MetadataChecks implements AutoCloseable {
       return;
     }
     sentNanos = System.nanoTime();
+    sentTopics = checks.keySet();
     try {
       Deadline deadline = Deadline.in(timeout);
       var responses = describer.describe(checks.keySet());
@@ -336,6 +341,7 @@ final class MetadataChecks implements AutoCloseable {
       checks.values().forEach(check -> check.completeExceptionally(e));
     } finally {
       sentNanos = IDLE;
+      sentTopics = Set.of();
     }
   }
 

@@ -7,6 +7,7 @@ import io.whence.kafka.Retries;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.protocol.read.FetchRange;
 import io.whence.kafka.protocol.read.RangeFetcher;
+import io.whence.kafka.protocol.read.ReadConnections;
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
@@ -16,6 +17,7 @@ import io.whence.model.KafkaWait;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReadRange;
@@ -47,8 +49,10 @@ final class RecordReads {
 
   private final ServedTopics servedTopics;
   private final KafkaAdmin admin;
+  private final Brokers leaders;
+  private final ReadConnections connections;
   private final MetadataChecks checks;
-  private final KafkaOptions.Timing timing;
+
   private final LongConsumer onBytesDownloaded;
   private final KafkaRecordReader reader;
   private final Outages<TopicPartition> outages;
@@ -59,13 +63,16 @@ final class RecordReads {
       String source,
       ServedTopics servedTopics,
       KafkaAdmin admin,
+      Brokers leaders,
       MetadataChecks checks,
       KafkaOptions.Timing timing,
       LongConsumer onBytesDownloaded) {
     this.servedTopics = servedTopics;
     this.admin = admin;
+    this.leaders = leaders;
+    this.connections = new ReadConnections(admin.clients(), timing.request());
     this.checks = checks;
-    this.timing = timing;
+
     this.onBytesDownloaded = onBytesDownloaded;
     this.reader = new KafkaRecordReader(source, timing.request());
     this.outages = new Outages<>(timing.retries());
@@ -73,8 +80,12 @@ final class RecordReads {
     this.topicRetries = new Retries<>(timing.retries());
   }
 
+  ReadConnections connections() {
+    return connections;
+  }
+
   Uni<PartitionLogs> bounds(FollowedTopic topic, List<Integer> partitions, BrokerWait wait) {
-    return LeaderBounds.list(admin, topic, partitions, retries, wait);
+    return LeaderBounds.list(leaders, topic, partitions, retries, wait);
   }
 
   Uni<LogSnapshot> snapshot(TopicPartition partition, BrokerWait wait) {
@@ -106,8 +117,7 @@ final class RecordReads {
               range.lastEpoch()));
     }
     RangeFetcher fetcher =
-        new RangeFetcher(
-            admin.clients(), timing.request(), outages, fetchRanges, isolation, onBytesDownloaded);
+        new RangeFetcher(connections, outages, fetchRanges, isolation, onBytesDownloaded);
     configure.accept(fetcher);
     return new BrokerScan(
         fetcher, () -> requireSameTopics(byTopic.values(), cancellation), cancellation);
@@ -140,7 +150,7 @@ final class RecordReads {
       LogSnapshot log, ReadRange range, BrokerWait wait) {
     int number = range.partition().partition();
     FollowedTopic topic = servedTopics.require(range.partition().topic());
-    return LeaderBounds.query(admin, topic, List.of(number), retries, wait)
+    return LeaderBounds.query(leaders, topic, List.of(number), retries, wait)
         .map(logs -> logs.snapshot(number)) // Throws if the partition is still unavailable.
         .map(unused -> pageScan(log, range, wait.cancellation(), fetcher -> {}))
         .map(scan -> read(scan, range, wait));
@@ -154,7 +164,9 @@ final class RecordReads {
           scan.map(page -> reader.read(page, range, cancellation)).orElse(List.of());
       // The response copies the records.
       wait.memory().reserve(2 * records.stream().mapToLong(StoredRecord::heapBytes).sum());
-      requireSameTopics(List.of(partition), cancellation);
+      // The bounds were listed by name, so an empty page needs a check too.
+      scan.ifPresentOrElse(
+          RecordScan::verifyTopics, () -> requireSameTopics(List.of(partition), cancellation));
       return records;
     }
   }

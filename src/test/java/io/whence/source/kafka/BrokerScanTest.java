@@ -3,12 +3,14 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.common.base.Suppliers;
 import io.whence.kafka.Outages;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.client.ScriptedCluster;
 import io.whence.kafka.client.ScriptedPartition;
 import io.whence.kafka.protocol.read.FetchRange;
 import io.whence.kafka.protocol.read.RangeFetcher;
+import io.whence.kafka.protocol.read.ReadConnections;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -26,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
@@ -47,10 +50,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Scans scripted brokers through elections, quotas and highly compressed batches. */
 class BrokerScanTest {
   private final ScriptedCluster cluster = new ScriptedCluster(2);
-  private final TopicId topicId = cluster.createTopic("t", 1);
+  private TopicId topicId = cluster.createTopic("t", 1);
   private final ScriptedPartition log = cluster.partition("t", 0);
   private final Map<String, Object> settings = new HashMap<>();
   private final List<RecordScan> scans = new ArrayList<>();
+  private final Supplier<ReadConnections> connections =
+      Suppliers.memoize(
+          () -> new ReadConnections(this.cluster.clients(this.settings), Duration.ofSeconds(5)));
+  private int topicChecks;
   private final Outages<TopicPartition> outages =
       new Outages<>(new RetryPolicy(Duration.ofSeconds(5)));
   private Consumer<RangeFetcher> configure = fetcher -> {};
@@ -59,6 +66,7 @@ class BrokerScanTest {
   @AfterEach
   void close() {
     scans.forEach(RecordScan::close);
+    connections.get().close();
   }
 
   @ParameterizedTest
@@ -344,6 +352,103 @@ class BrokerScanTest {
     assertThat(racks(1)).containsExactly("b", "");
   }
 
+  @Test
+  void laterScans_reuseTheConnectionsAndSendOnlyAFetch() {
+    log.append(5);
+    readAndClose();
+    int logins = logins();
+    int metadataRequests = requestCount(ApiKeys.METADATA);
+
+    readAndClose();
+    readAndClose();
+
+    assertThat(logins()).isEqualTo(logins);
+    assertThat(requestCount(ApiKeys.METADATA)).isEqualTo(metadataRequests);
+    assertThat(requestCount(ApiKeys.FETCH)).isEqualTo(3);
+    assertThat(topicChecks).isZero();
+  }
+
+  @Test
+  void brokerThatFetchesByName_getsATopicCheck() {
+    log.append(5);
+    cluster.broker(1).limitVersion(ApiKeys.FETCH, 12);
+    respond(
+        1,
+        new PartitionData()
+            .setHighWatermark(5)
+            .setRecords(MemoryRecords.readableRecords(log.read(0))));
+
+    readAndClose();
+
+    assertThat(topicChecks).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dropped", "moved", "stopped"})
+  void outdatedConnections_areReplacedWithoutAFailureOrARequestTimeout(String change) {
+    configure = RangeFetcher::failFast;
+    log.append(5);
+    readAndClose();
+    if (change.equals("dropped")) {
+      cluster.dropConnectionsSilently();
+    } else {
+      log.elect(2);
+    }
+    if (change.equals("stopped")) {
+      cluster.broker(1).stop();
+    }
+    long startMs = cluster.nowMs();
+
+    readAndClose();
+
+    assertThat(cluster.nowMs() - startMs).isLessThan(2_000);
+  }
+
+  @Test
+  void topicRecreatedBetweenScans_onlyTheNewIdIsServed() {
+    log.append(5);
+    readAndClose();
+    TopicId oldId = topicId;
+    topicId = cluster.createTopic("t", 1);
+    cluster.partition("t", 0).append(5);
+
+    readAndClose();
+
+    topicId = oldId;
+    failure(scan(0, 5, -1), ErrorReason.STALE_TOPIC);
+  }
+
+  @Test
+  void manyRanges_shareAFetchUpToAByteLimit() {
+    settings.put("max.partition.fetch.bytes", 200 << 10);
+    TopicId wide = cluster.createTopic("wide", 200);
+    List<FetchRange> ranges = new ArrayList<>();
+    for (int partition = 0; partition < 200; partition++) {
+      cluster.partition("wide", partition).append(2);
+      ranges.add(new FetchRange(new TopicPartition("wide", partition), wide, 0, 2, -1));
+    }
+
+    assertThat(offsets(drain(scan(ranges)))).hasSize(400);
+    assertThat(cluster.broker(1).requests(ApiKeys.FETCH))
+        .map(request -> ((FetchRequestData) request.body()).topics().get(0).partitions().size())
+        .containsExactly(100, 100);
+  }
+
+  private void readAndClose() {
+    try (RecordScan scan = scan(0, 5, -1)) {
+      assertThat(offsets(drain(scan))).isEqualTo(range(0, 5));
+      scan.verifyTopics();
+    }
+  }
+
+  private int logins() {
+    return cluster.broker(1).logins() + cluster.broker(2).logins();
+  }
+
+  private int requestCount(ApiKeys api) {
+    return cluster.broker(1).requests(api).size() + cluster.broker(2).requests(api).size();
+  }
+
   private Stream<String> racks(int broker) {
     return cluster.broker(broker).requests(ApiKeys.FETCH).stream()
         .map(request -> ((FetchRequestData) request.body()).rackId());
@@ -365,16 +470,16 @@ class BrokerScanTest {
   }
 
   private RecordScan scan(long start, long end, int lastEpoch) {
+    return scan(
+        List.of(new FetchRange(new TopicPartition("t", 0), topicId, start, end, lastEpoch)));
+  }
+
+  private RecordScan scan(List<FetchRange> ranges) {
     RangeFetcher fetcher =
         new RangeFetcher(
-            cluster.clients(settings),
-            Duration.ofSeconds(5),
-            outages,
-            List.of(new FetchRange(new TopicPartition("t", 0), topicId, start, end, lastEpoch)),
-            IsolationLevel.READ_UNCOMMITTED,
-            bytes -> {});
+            connections.get(), outages, ranges, IsolationLevel.READ_UNCOMMITTED, bytes -> {});
     configure.accept(fetcher);
-    RecordScan scan = new BrokerScan(fetcher, () -> {}, () -> cancellation.check());
+    RecordScan scan = new BrokerScan(fetcher, () -> topicChecks++, () -> cancellation.check());
     scans.add(scan);
     return scan;
   }

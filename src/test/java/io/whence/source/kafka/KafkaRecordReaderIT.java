@@ -11,6 +11,7 @@ import io.whence.kafka.TopicIds;
 import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.read.FetchRange;
 import io.whence.kafka.protocol.read.RangeFetcher;
+import io.whence.kafka.protocol.read.ReadConnections;
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
@@ -89,18 +90,20 @@ class KafkaRecordReaderIT {
     Duration timeout = Duration.ofSeconds(20);
     String topic = range.partition().topic();
     TopicId topicId = TopicIds.of(topic, topicId(topic));
+    var connections = new ReadConnections(new ClientFactory(client(user)), timeout);
     BrokerScan scan =
         new BrokerScan(
             new RangeFetcher(
-                new ClientFactory(client(user)),
-                timeout,
+                connections,
                 new Outages<>(new RetryPolicy(timeout)),
                 List.of(new FetchRange(range.partition(), topicId, range.offset(), endOffset, -1)),
                 range.isolation(),
                 bytes -> {}),
             () -> {},
             Cancellation.NONE);
-    return new KafkaRecordReader("cluster", timeout).read(scan, range, Cancellation.NONE);
+    try (connections) {
+      return new KafkaRecordReader("cluster", timeout).read(scan, range, Cancellation.NONE);
+    }
   }
 
   private static Uuid topicId(String topic) {

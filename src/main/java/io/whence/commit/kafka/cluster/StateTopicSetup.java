@@ -5,7 +5,7 @@ import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaErrors;
 import io.whence.kafka.KafkaFailureText;
-import io.whence.kafka.ReconnectingAdmin;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.kafka.protocol.commit.PartitionClient;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;

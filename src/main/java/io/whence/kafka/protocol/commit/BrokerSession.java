@@ -37,6 +37,15 @@ record BrokerSession(BrokerClient client, int requestTimeoutMs, BooleanSupplier 
     }
   }
 
+  /** Completes the handshakes that have begun, and returns whether it did so in time. */
+  boolean awaitConnections(Deadline deadline) {
+    while (client.isConnecting() && !deadline.isExpired() && !closed.getAsBoolean()) {
+      client.poll(POLL_MS);
+      client.throwIfLoginRejected();
+    }
+    return !client.isConnecting();
+  }
+
   /** Returns the feature level that a connected broker reported, or 0. */
   int featureLevel(Node node, String feature) {
     return client

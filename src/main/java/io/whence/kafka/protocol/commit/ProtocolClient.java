@@ -19,6 +19,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.ConcurrentTransactionsException;
@@ -90,6 +91,15 @@ public final class ProtocolClient implements AutoCloseable {
         threads,
         SharedReadSession::new,
         (read, fault) -> read.fallBack());
+  }
+
+  /** Opens a session for a later request. Blocks until it has connected or failed. */
+  public void connect() {
+    try {
+      withSession(session -> session.awaitConnections(Deadline.in(attemptTimeout)));
+    } catch (KafkaException e) {
+      // The first request connects again, and reports its own failure.
+    }
   }
 
   Optional<Endpoint> cached(Route route) {

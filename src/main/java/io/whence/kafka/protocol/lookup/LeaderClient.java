@@ -78,6 +78,11 @@ public final class LeaderClient implements Brokers, AutoCloseable {
     return limits;
   }
 
+  /** Starts connecting before the first request. */
+  public void connect() {
+    loop.start();
+  }
+
   private void onThrottled(Node broker) {
     lastThrottle = new Throttle(broker, loop.nowMs());
   }

@@ -38,7 +38,10 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
  * Confined to the I/O thread.
  */
 final class LeaderRequest {
-  private static final int MAX_FETCH_BYTES = 8 << 20;
+  static final int MAX_FETCH_BYTES = 8 << 20;
+
+  /** The fetched bytes that take a broker about as long as one entry of a request. */
+  private static final int ENTRY_WEIGHT = 2 << 10;
 
   private final Node leader;
   private final String broker;
@@ -47,9 +50,11 @@ final class LeaderRequest {
   private final PartitionRequest firstRequest;
   private final Map<TopicPartition, PartitionRequest> requests = new LinkedHashMap<>();
   private final Map<Uuid, String> topicNames = new HashMap<>();
+  private final long byteLimit;
   private int maxBytes;
 
-  LeaderRequest(LeaderRouter router, Node leader, PartitionRequest firstRequest) {
+  LeaderRequest(LeaderRouter router, Node leader, PartitionRequest firstRequest, long byteLimit) {
+    this.byteLimit = byteLimit;
     this.leader = leader;
     this.broker = BrokerClient.describe(leader);
     this.router = router;
@@ -67,10 +72,15 @@ final class LeaderRequest {
             && (firstRequest.api() != PartitionRequest.Api.SPECIAL_TIMESTAMP
                 || request.timestampOrOffset() == firstRequest.timestampOrOffset())
             && request.isReadCommitted() == firstRequest.isReadCommitted()
-            && maxBytes < MAX_FETCH_BYTES
+            && maxBytes < byteLimit
             && requests.putIfAbsent(request.partition(), request) == null;
     maxBytes += fits ? request.maxBytes() : 0;
     return fits;
+  }
+
+  /** Estimates in bytes how long this request delays those behind it. */
+  long weight() {
+    return maxBytes + (long) ENTRY_WEIGHT * requests.size();
   }
 
   Collection<PartitionRequest> requests() {

@@ -117,6 +117,11 @@ public final class BatchProducer implements AutoCloseable {
     return batch.result().whenComplete((range, failure) -> bufferedBytes.addAndGet(-size));
   }
 
+  /** Starts connecting before the first append. */
+  public void connect() {
+    loop.start();
+  }
+
   private long deadlineMs(Cancellation cancellation) {
     long remainingNanos = cancellation.remainingNanos();
     return remainingNanos == Long.MAX_VALUE

@@ -38,7 +38,7 @@ final class RangeCursor {
   End end = End.UNKNOWN;
   boolean inFlight;
   int retries;
-  private int fetches;
+  int fetches;
   long notBeforeMs;
 
   /** The follower that the leader chose for {@code client.rack}. */
@@ -60,10 +60,19 @@ final class RangeCursor {
    * Returns how many bytes to request. Brokers fill a response regardless of the range's end, so a
    * short read starts with an estimate, which grows with each further request.
    */
-  int nextFetchBytes(long maxRecords, int maxBytes) {
+  int fetchBytes(long maxRecords, int maxBytes) {
     long offsets = Math.min(maxRecords, range.endOffset() - offset);
     double estimate = Math.max(MIN_FETCH_BYTES, (double) offsets * BYTES_PER_OFFSET);
-    return (int) Math.min(maxBytes, Math.scalb(estimate, 2 * Math.min(fetches++, 16)));
+    return (int) Math.min(maxBytes, Math.scalb(estimate, 2 * Math.min(fetches, 16)));
+  }
+
+  /** Prepares for new connections. */
+  void forgetAttempts() {
+    inFlight = false;
+    retries = 0;
+    notBeforeMs = 0;
+    follower = null;
+    fault = null;
   }
 
   WhenceException error(KafkaFault cause) {

@@ -3,14 +3,14 @@ package io.whence.kafka.protocol.read;
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.Outages;
 import io.whence.kafka.RetryPolicy;
+import io.whence.kafka.TopicIds;
 import io.whence.kafka.client.BrokerClient;
-import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.Connector;
 import io.whence.kafka.client.LeaderMetadata;
+import io.whence.kafka.client.ProtocolVersions;
 import io.whence.kafka.protocol.read.RangeCursor.End;
 import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
-import io.whence.model.HeapShare;
 import io.whence.model.IsolationLevel;
 import io.whence.model.ReadErrors;
 import io.whence.model.TopicPartition;
@@ -18,7 +18,6 @@ import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,17 +45,17 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches offset ranges over its own connections, on the caller's thread. From version 12, a Fetch
+ * Fetches offset ranges over borrowed connections, on the caller's thread. From version 12, a Fetch
  * request carries the epoch of the last fetched batch, so the broker reports if its log has
  * diverged from the batches already returned (KIP-595). The fetcher holds at most two responses per
  * broker. Not thread-safe.
  */
 public final class RangeFetcher implements AutoCloseable {
-  /** Limits the number of brokers, and therefore responses, that are in use at a time. */
-  private static final int MAX_ACTIVE_RANGES = 8;
+  /** Limits the responses in flight, each of which can exceed its limit by one batch. */
+  private static final int MAX_BUSY_BROKERS = 8;
 
-  /** Long enough for a whole response on a slow link, or for a fetch from tiered storage. */
-  private static final Duration MIN_REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  /** How long reused connections may stay silent before they count as lost. */
+  private static final long REUSE_CHECK_MS = 1_000;
 
   private static final long POLL_MS = 50;
   private static final long FAIL_FAST_MS = 1_000;
@@ -68,14 +67,17 @@ public final class RangeFetcher implements AutoCloseable {
   private final long patienceMs;
   private final int requestTimeoutMs;
   private final Connector connector;
-  private final List<RangeCursor> active = new ArrayList<>();
+  private final ReadConnections connections;
+  private final RangeQueue queue;
+  private final List<RangeCursor> active;
   private final Set<Node> busyBrokers = new HashSet<>();
   private final Queue<FetchedSlice> slices = new ArrayDeque<>();
   private final BufferSupplier buffers = BufferSupplier.create();
   private @Nullable Connection connection;
   private boolean failsFast;
   private long maxRecords = Long.MAX_VALUE;
-  private int startedRanges;
+  private boolean fetchedByName;
+  private boolean receivedResponse;
   private boolean returnedSlice;
 
   /** The time spent in {@link #poll} since the last slice, except under a quota. */
@@ -87,7 +89,12 @@ public final class RangeFetcher implements AutoCloseable {
   /** A failure that is thrown once the slices before it have been returned. */
   private @Nullable WhenceException failure;
 
-  private record Connection(BrokerClient client, RangeRequests requests) {}
+  private record Connection(
+      ReadConnections.Lease lease, RangeRequests requests, long initialBytes) {
+    BrokerClient client() {
+      return lease.client();
+    }
+  }
 
   /**
    * Creates a fetcher, which connects on the first {@link #poll}.
@@ -96,8 +103,7 @@ public final class RangeFetcher implements AutoCloseable {
    * @param onBytes receives the number of record bytes in each response
    */
   public RangeFetcher(
-      ClientFactory clients,
-      Duration configuredTimeout,
+      ReadConnections connections,
       Outages<TopicPartition> outages,
       List<FetchRange> ranges,
       IsolationLevel isolation,
@@ -106,28 +112,15 @@ public final class RangeFetcher implements AutoCloseable {
     this.ranges = ranges;
     this.readCommitted = isolation == IsolationLevel.READ_COMMITTED;
     this.onBytes = onBytes;
-    Duration requestTimeout = Collections.max(List.of(MIN_REQUEST_TIMEOUT, configuredTimeout));
-    patienceMs = new RetryPolicy(requestTimeout).limit().toMillis();
-    connector = connector(clients, requestTimeout);
+    this.connections = connections;
+    patienceMs = new RetryPolicy(connections.requestTimeout()).limit().toMillis();
+    connector = connections.connector();
     requestTimeoutMs = connector.config().getInt(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG);
-    activateRanges();
-  }
-
-  private static Connector connector(ClientFactory clients, Duration requestTimeout) {
-    // A receive buffer of -1 lets the operating system size it.
-    Map<String, Object> defaults =
-        Map.of(
-            ConsumerConfig.FETCH_MAX_BYTES_CONFIG,
-            4 << 20,
-            ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG,
-            HeapShare.scanBytes() / 2 / MAX_ACTIVE_RANGES,
-            ConsumerConfig.RECEIVE_BUFFER_CONFIG,
-            -1);
-    Map<String, Object> settings =
-        new HashMap<>(clients.connector("reads", requestTimeout, defaults).config().originals());
-    // Keep a configured client ID unchanged, because a quota may refer to it.
-    settings.compute(ConsumerConfig.CLIENT_ID_CONFIG, clients.settings()::getOrDefault);
-    return clients.connector(settings);
+    queue =
+        new RangeQueue(
+            ranges, connector.config().getInt(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG));
+    queue.update(maxRecords);
+    active = queue.active();
   }
 
   public List<FetchRange> ranges() {
@@ -149,6 +142,13 @@ public final class RangeFetcher implements AutoCloseable {
 
   public boolean hasNext() {
     return !active.isEmpty() || !slices.isEmpty() || failure != null;
+  }
+
+  /**
+   * Returns whether a broker before Kafka 3.1 has served a Fetch, without checking the topic ID.
+   */
+  public boolean fetchedByName() {
+    return fetchedByName;
   }
 
   /** Returns the total time that {@link #poll} has waited because of a broker quota. */
@@ -175,8 +175,12 @@ public final class RangeFetcher implements AutoCloseable {
       }
       return Optional.empty();
     }
-    // Fetch ahead while the caller decompresses, unless the first slice may be all that it needs.
-    if (returnedSlice && slices.isEmpty() && failure == null && !active.isEmpty()) {
+    // Fetch ahead while the caller decompresses, unless it may need no more.
+    if (returnedSlice
+        && maxRecords == Long.MAX_VALUE
+        && slices.isEmpty()
+        && failure == null
+        && !active.isEmpty()) {
       exchange(0);
     }
     returnedSlice = true;
@@ -216,11 +220,30 @@ public final class RangeFetcher implements AutoCloseable {
     return currentFault().orElseGet(() -> active.get(0).error(KafkaFault.unavailable(problem)));
   }
 
-  private void activateRanges() {
-    active.removeIf(cursor -> cursor.offset >= cursor.range.endOffset());
-    for (; startedRanges < ranges.size() && active.size() < MAX_ACTIVE_RANGES; startedRanges++) {
-      active.add(new RangeCursor(startedRanges, ranges.get(startedRanges)));
-    }
+  /**
+   * Returns whether reused connections are failing before their first slice. A broker may have
+   * restarted, a leader may have moved, or a firewall may have dropped them silently.
+   */
+  private boolean hasOutdatedConnection() {
+    Connection current = connection();
+    boolean silent =
+        waitedMs >= REUSE_CHECK_MS
+            && !receivedResponse
+            && current.client().receivedBytes() == current.initialBytes();
+    return current.lease().reused()
+        && !returnedSlice
+        && slices.isEmpty()
+        && (silent || active.stream().anyMatch(cursor -> cursor.retries > 0));
+  }
+
+  private void startOver() {
+    connection().client().close();
+    connection = null;
+    busyBrokers.clear();
+    active.forEach(RangeCursor::forgetAttempts);
+    failure = null;
+    waitedMs = 0;
+    connection = attach(connections.open());
   }
 
   private void exchange(long waitMs) {
@@ -237,7 +260,10 @@ public final class RangeFetcher implements AutoCloseable {
       } else {
         waitedMs += elapsedMs;
       }
-      activateRanges();
+      if (hasOutdatedConnection()) {
+        startOver();
+      }
+      queue.update(maxRecords);
     } catch (KafkaException e) {
       failure = first.error(KafkaFault.of(e));
     }
@@ -245,17 +271,33 @@ public final class RangeFetcher implements AutoCloseable {
 
   private Connection connection() {
     if (connection == null) {
-      BrokerClient client = connector.open();
-      var isolation =
-          readCommitted
-              ? org.apache.kafka.common.IsolationLevel.READ_COMMITTED
-              : org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
-      connection =
-          new Connection(
-              client, new RangeRequests(client.metadata(), connector.config(), isolation));
-      client.metadata().track(ranges.stream().map(range -> range.partition().topic()).toList());
+      connection = attach(connections.borrow());
     }
     return connection;
+  }
+
+  private Connection attach(ReadConnections.Lease lease) {
+    LeaderMetadata metadata = lease.client().metadata();
+    if (!ranges.stream().allMatch(range -> hasLeader(metadata, range))) {
+      metadata.track(ranges.stream().map(range -> range.partition().topic()).toList());
+      metadata.refreshNow();
+    }
+    var isolation =
+        readCommitted
+            ? org.apache.kafka.common.IsolationLevel.READ_COMMITTED
+            : org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
+    return new Connection(
+        lease,
+        new RangeRequests(metadata, connector.config(), isolation),
+        lease.client().receivedBytes());
+  }
+
+  private static boolean hasLeader(LeaderMetadata metadata, FetchRange range) {
+    var partition =
+        new org.apache.kafka.common.TopicPartition(
+            range.partition().topic(), range.partition().partition());
+    return metadata.locate(partition, TopicIds.toKafka(range.topicId()))
+        instanceof LeaderMetadata.Leader;
   }
 
   private void sendRequests(BrokerClient client) {
@@ -263,6 +305,10 @@ public final class RangeFetcher implements AutoCloseable {
     for (RangeCursor cursor : active) {
       if (!cursor.inFlight && client.nowMs() >= cursor.notBeforeMs) {
         route(client, cursor)
+            .filter(
+                broker ->
+                    byBroker.containsKey(broker)
+                        || busyBrokers.size() + byBroker.size() < MAX_BUSY_BROKERS)
             .ifPresent(
                 broker -> byBroker.computeIfAbsent(broker, key -> new ArrayList<>()).add(cursor));
       }
@@ -310,6 +356,8 @@ public final class RangeFetcher implements AutoCloseable {
       } else if (client.hasFailed(broker)) {
         retry(cursor, KafkaFault.unavailable(BrokerClient.describe(broker) + " is unreachable"));
       }
+    } else if (client.metadata().isOutdated()) {
+      return Optional.empty();
     } else if (location instanceof LeaderMetadata.Missing missing) {
       retry(cursor, missing.fault());
     } else {
@@ -330,6 +378,7 @@ public final class RangeFetcher implements AutoCloseable {
           busyBrokers.remove(broker);
           cursors.forEach(cursor -> cursor.inFlight = false);
           if (response.hasResponse()) {
+            receivedResponse = true;
             handler.accept(response);
           } else {
             cursors.forEach(cursor -> retry(cursor, noResponse(broker, response)));
@@ -356,6 +405,7 @@ public final class RangeFetcher implements AutoCloseable {
     var partitions = fetch.responseData(names, response.requestHeader().apiVersion());
     long bytes = partitions.values().stream().mapToLong(FetchResponse::recordsSize).sum();
     onBytes.accept(bytes);
+    fetchedByName |= response.requestHeader().apiVersion() <= ProtocolVersions.FETCH_BY_NAME;
     long nowMs = connection().client().nowMs();
     if (fetch.throttleTimeMs() > 0) {
       throttledUntilMs = Math.max(throttledUntilMs, nowMs + fetch.throttleTimeMs());
@@ -363,6 +413,7 @@ public final class RangeFetcher implements AutoCloseable {
     String name = BrokerClient.describe(broker);
     for (RangeCursor cursor : cursors) {
       PartitionData data = partitions.get(cursor.partition);
+      cursor.fetches++;
       cursor.notBeforeMs = bytes == 0 ? nowMs + POLL_MS : 0;
       cursor.fault = null;
       if (data != null) {
@@ -480,8 +531,16 @@ public final class RangeFetcher implements AutoCloseable {
   @Override
   public void close() {
     buffers.close();
-    if (connection != null) {
-      connection.client().close();
+    Connection last = connection;
+    connection = null;
+    if (last == null) {
+      return;
+    }
+    boolean healthy = returnedSlice && failure == null && throttledUntilMs == 0;
+    if (healthy && busyBrokers.isEmpty()) {
+      connections.release(last.lease());
+    } else {
+      last.client().close();
     }
   }
 }

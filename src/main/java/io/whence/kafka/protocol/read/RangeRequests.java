@@ -64,7 +64,7 @@ final class RangeRequests {
               id,
               cursor.offset,
               FetchRequest.INVALID_LOG_START_OFFSET,
-              cursor.nextFetchBytes(maxRecords, maxPartitionBytes),
+              cursor.fetchBytes(maxRecords, maxPartitionBytes),
               metadata.currentLeader(cursor.partition).epoch,
               Optional.of(cursor.lastEpoch).filter(epoch -> epoch >= 0 && reportsDivergence)));
     }

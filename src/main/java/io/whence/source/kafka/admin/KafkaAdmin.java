@@ -4,9 +4,9 @@ import com.google.common.collect.Maps;
 import io.whence.kafka.AdminResults;
 import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.TopicIds;
 import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicId;
@@ -44,6 +44,7 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -60,6 +61,7 @@ public final class KafkaAdmin implements Leaders, AutoCloseable {
   private final ClientFactory clients;
   private final ReconnectingAdmin admin;
   private final int timeoutMs;
+  private volatile Set<Node> listedLeaders = Set.of();
 
   /**
    * Creates a client that connects on first use.
@@ -138,17 +140,18 @@ public final class KafkaAdmin implements Leaders, AutoCloseable {
   public Map<String, Topic> topics(TopicFilter filter)
       throws InterruptedException, ExecutionException, TimeoutException {
     ListTopicsOptions options = new ListTopicsOptions().listInternal(true).timeoutMs(timeoutMs);
-    Set<String> names = filter.select(get(admin.client().listTopics(options).listings()));
+    Collection<TopicListing> listings = get(admin.client().listTopics(options).listings());
+    Set<String> names = filter.select(listings);
+    listings.stream()
+        .filter(topic -> topic.isInternal() || names.contains(topic.name()))
+        .forEach(topic -> admin.topics().remember(topic.name(), topic.topicId()));
     Map<String, Topic> topics = new TreeMap<>();
     if (names.isEmpty()) {
       return topics;
     }
     long sentNanos = System.nanoTime();
     Map<String, KafkaFuture<TopicDescription>> descriptions =
-        admin
-            .client()
-            .describeTopics(names, new DescribeTopicsOptions().timeoutMs(timeoutMs))
-            .topicNameValues();
+        admin.topics().describe(names, new DescribeTopicsOptions().timeoutMs(timeoutMs));
     Set<Node> leaders = new HashSet<>();
     for (Map.Entry<String, KafkaFuture<TopicDescription>> description : descriptions.entrySet()) {
       try {
@@ -165,7 +168,13 @@ public final class KafkaAdmin implements Leaders, AutoCloseable {
       }
     }
     clients.rememberBrokers(leaders);
+    listedLeaders = leaders;
     return topics;
+  }
+
+  /** Lets the clients that are opened soon connect directly to the leaders of the last listing. */
+  public void shareListedLeaders() {
+    admin.clusterId().ifPresent(id -> clients.startFrom(id, listedLeaders));
   }
 
   @Override
@@ -332,7 +341,7 @@ public final class KafkaAdmin implements Leaders, AutoCloseable {
       return Map.of();
     }
     DescribeTopicsOptions options = new DescribeTopicsOptions().timeoutMs(timeoutMs);
-    var responses = admin.client().describeTopics(topics, options).topicNameValues();
+    var responses = admin.topics().describe(topics, options);
     return Map.copyOf(Maps.transformValues(responses, each -> map(each, extractor)));
   }
 

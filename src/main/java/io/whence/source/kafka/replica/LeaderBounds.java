@@ -1,14 +1,13 @@
 package io.whence.source.kafka.replica;
 
+import com.google.common.collect.Comparators;
 import io.smallrye.mutiny.Uni;
-import io.whence.kafka.Deadline;
 import io.whence.kafka.Retries;
 import io.whence.log.LogSnapshot;
-import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
-import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import java.time.Duration;
@@ -16,8 +15,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,13 +23,15 @@ import java.util.concurrent.CompletableFuture;
  * Immutable once emitted.
  */
 public final class LeaderBounds implements PartitionLogs {
-  private final Leaders leaders;
+  private static final Duration CROWDED_WAIT = Duration.ofSeconds(1);
+
+  private final Brokers leaders;
   private final FollowedTopic topic;
   private final BrokerWait wait;
   private final Map<Integer, LogSnapshot> snapshots = new HashMap<>();
   private final Map<Integer, WhenceException> failures = new HashMap<>();
 
-  private LeaderBounds(Leaders leaders, FollowedTopic topic, BrokerWait wait) {
+  private LeaderBounds(Brokers leaders, FollowedTopic topic, BrokerWait wait) {
     this.leaders = leaders;
     this.topic = topic;
     this.wait = wait;
@@ -40,7 +39,7 @@ public final class LeaderBounds implements PartitionLogs {
 
   /** Like {@link #query}, for those of the partitions that have no usable replica. */
   public static Uni<PartitionLogs> list(
-      Leaders leaders,
+      Brokers leaders,
       FollowedTopic topic,
       List<Integer> partitions,
       Retries<TopicPartition> retries,
@@ -60,7 +59,7 @@ public final class LeaderBounds implements PartitionLogs {
 
   /** Queries the leaders for the bounds of existing partitions, and waits out elections. */
   public static Uni<PartitionLogs> query(
-      Leaders leaders,
+      Brokers leaders,
       FollowedTopic topic,
       List<Integer> partitions,
       Retries<TopicPartition> retries,
@@ -76,56 +75,46 @@ public final class LeaderBounds implements PartitionLogs {
 
   private Uni<Map<TopicPartition, WhenceException>> attempt(
       Collection<TopicPartition> partitions, Duration timeout) {
-    Deadline deadline = Deadline.in(timeout);
-    return wait.await(timeout, () -> leaders.leaderIds(List.of(topic.name())), Map::values)
-        .map(responses -> Objects.requireNonNull(responses.get(topic.name())))
-        .chain(
-            response -> {
-              // A response that arrives after the wait must not change the outcome halfway.
-              var leaderIds =
-                  response.isDone() ? response : new CompletableFuture<Map<Integer, Integer>>();
-              Set<Integer> led =
-                  leaderIds.exceptionally(failure -> Map.of()).getNow(Map.of()).keySet();
-              List<TopicPartition> queried =
-                  partitions.stream().filter(each -> led.contains(each.partition())).toList();
-              return wait.await(
-                      deadline.remaining(),
-                      () -> send(queried, deadline.remaining()),
-                      sent -> sent.stream().flatMap(each -> each.values().stream()).toList())
-                  .map(offsets -> store(partitions, leaderIds, offsets));
-            });
+    Duration limit = wait.isCrowded() ? Comparators.min(timeout, CROWDED_WAIT) : timeout;
+    // The requests time out first, with a more specific error.
+    return wait.await(
+            limit,
+            () -> send(partitions, limit.minus(limit.dividedBy(10))),
+            sent -> sent.values().stream().flatMap(List::stream).toList())
+        .map(this::store);
   }
 
   private Map<TopicPartition, WhenceException> store(
-      Collection<TopicPartition> partitions,
-      CompletableFuture<Map<Integer, Integer>> leaderIds,
-      List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets) {
+      Map<TopicPartition, List<CompletableFuture<Brokers.ListedOffset>>> responses) {
     Map<TopicPartition, WhenceException> errors = new HashMap<>();
-    for (TopicPartition key : partitions) {
-      try {
-        KafkaPartition partition = topic.partitionIdentifier(key.partition());
-        LeaderResponses.get(partition, "DescribeTopics", leaderIds);
-        snapshots.put(key.partition(), toSnapshot(partition, offsets));
-      } catch (WhenceException e) {
-        errors.put(key, e);
-      }
-    }
+    responses.forEach(
+        (key, offsets) -> {
+          try {
+            snapshots.put(
+                key.partition(), toSnapshot(topic.partitionIdentifier(key.partition()), offsets));
+          } catch (WhenceException e) {
+            errors.put(key, e);
+          }
+        });
     return errors;
   }
 
   /** Requests the log start offsets, last stable offsets and high watermarks, in that order. */
-  private List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> send(
-      List<TopicPartition> partitions, Duration timeout) {
-    Map<TopicPartition, Position> starts = new HashMap<>();
-    Map<TopicPartition, Position> ends = new HashMap<>();
+  private Map<TopicPartition, List<CompletableFuture<Brokers.ListedOffset>>> send(
+      Collection<TopicPartition> partitions, Duration timeout) {
+    Map<TopicPartition, List<CompletableFuture<Brokers.ListedOffset>>> responses = new HashMap<>();
     for (TopicPartition partition : partitions) {
-      starts.put(partition, new Position.Earliest());
-      ends.put(partition, new Position.Latest());
+      var all = new Brokers.Target(partition, topic.id(), IsolationLevel.READ_UNCOMMITTED);
+      var committed = new Brokers.Target(partition, topic.id(), IsolationLevel.READ_COMMITTED);
+      responses.put(
+          partition,
+          List.of(
+              leaders.listOffset(all, Brokers.EARLIEST, timeout),
+              leaders.listOffset(committed, Brokers.LATEST, timeout),
+              leaders.listOffset(all, Brokers.LATEST, timeout)));
     }
-    return List.of(
-        leaders.listOffsets(starts, IsolationLevel.READ_UNCOMMITTED, timeout),
-        leaders.listOffsets(ends, IsolationLevel.READ_COMMITTED, timeout),
-        leaders.listOffsets(ends, IsolationLevel.READ_UNCOMMITTED, timeout));
+    leaders.flush();
+    return responses;
   }
 
   @Override
@@ -144,19 +133,13 @@ public final class LeaderBounds implements PartitionLogs {
   }
 
   private LogSnapshot toSnapshot(
-      KafkaPartition partition,
-      List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets) {
-    if (!offsets.get(0).containsKey(partition.partition())) {
-      throw partition.failure(ErrorReason.LEADER_UNAVAILABLE, "has no leader; retry later");
-    }
+      KafkaPartition partition, List<CompletableFuture<Brokers.ListedOffset>> offsets) {
     long[] bounds =
         offsets.stream()
-            .mapToLong(
-                each ->
-                    LeaderResponses.get(partition, "ListOffsets", each.get(partition.partition()))
-                        .offset())
+            .mapToLong(each -> LeaderResponses.get(partition, "ListOffsets", each).offset())
             .toArray();
-    return LogSnapshot.unindexed(
-        topic.source(), bounds[0], bounds[1], Math.max(bounds[0], bounds[2]));
+    // A retry can change the order in which the leader reads the offsets.
+    long highWatermark = Math.max(bounds[0], Math.max(bounds[1], bounds[2]));
+    return LogSnapshot.unindexed(topic.source(), bounds[0], bounds[1], highWatermark);
   }
 }

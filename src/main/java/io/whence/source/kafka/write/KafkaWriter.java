@@ -2,8 +2,8 @@ package io.whence.source.kafka.write;
 
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFault;
-import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.RetryPolicy;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.kafka.protocol.produce.BatchProducer;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
@@ -103,6 +103,10 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
     } catch (KafkaException e) {
       throw AdminErrors.withSetting(AdminErrors.of(source, topic, "create", "CREATE", e), config);
     }
+  }
+
+  public void connect() {
+    producer.connect();
   }
 
   private TopicInfo startServing(TopicInfo topic) {

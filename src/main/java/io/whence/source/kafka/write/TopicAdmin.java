@@ -2,9 +2,9 @@ package io.whence.source.kafka.write;
 
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFailureText;
-import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.TopicIds;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.TopicId;
 import io.whence.source.SourceWriter;
 import io.whence.source.TopicInfo;
@@ -100,10 +100,10 @@ final class TopicAdmin {
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
     try {
       Set<AclOperation> allowed =
-          readTopic(() -> admin.client().describeTopics(List.of(name), options).allTopicNames())
-              .values()
-              .iterator()
-              .next()
+          readTopic(
+                  () ->
+                      Objects.requireNonNull(
+                          admin.topics().describe(List.of(name), options).get(name)))
               .authorizedOperations();
       return allowed != null
           && allowed.contains(AclOperation.DESCRIBE)

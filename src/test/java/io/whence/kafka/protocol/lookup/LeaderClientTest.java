@@ -12,6 +12,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -72,6 +73,23 @@ class LeaderClientTest {
     assertThat(ends).map(end -> cluster.finish(end).join()).containsExactly(3L, 0L, 5L);
     assertThat(broker1.requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
     assertThat(cluster.broker(2).requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
+  }
+
+  @Test
+  void requestsOfOnePartition_arePipelinedButLaterOnesWait() {
+    end(0).join();
+    broker1.delayResponses(Duration.ofMillis(500));
+    List<CompletableFuture<Long>> ends =
+        new ArrayList<>(List.of(queueEnd(0), queueEnd(0), queueEnd(0)));
+    client.flush();
+    cluster.advance(Duration.ofMillis(100));
+    ends.add(queueEnd(1));
+    client.flush();
+    cluster.advance(Duration.ofMillis(100));
+
+    assertThat(ends).noneMatch(CompletableFuture::isDone);
+    assertThat(broker1.requests(ApiKeys.LIST_OFFSETS)).hasSize(4);
+    assertThat(ends).map(end -> cluster.finish(end).join()).containsOnly(0L);
   }
 
   @Test

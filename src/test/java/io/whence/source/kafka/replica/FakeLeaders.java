@@ -1,9 +1,14 @@
 package io.whence.source.kafka.replica;
 
+import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
+import io.whence.remote.FetchedBatches;
+import io.whence.service.request.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -165,5 +170,37 @@ public final class FakeLeaders implements Leaders {
               : CompletableFuture.failedFuture(failure));
     }
     return ids;
+  }
+
+  /** Returns a client that lists the log bounds of these leaders, one partition per request. */
+  Brokers asBrokers() {
+    return new Brokers() {
+      @Override
+      public CompletableFuture<ListedOffset> listOffset(
+          Target target, long timestampMs, Duration timeout) {
+        Position position =
+            timestampMs == EARLIEST ? new Position.Earliest() : new Position.Latest();
+        requests.add(Map.of(target.partition(), position));
+        return leaderless.contains(target.partition())
+            ? CompletableFuture.failedFuture(
+                WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "it has no leader"))
+            : list(target.partition(), position)
+                .thenApply(found -> new ListedOffset(found.offset(), -1));
+      }
+
+      @Override
+      public CompletableFuture<FetchedBatches> fetch(
+          Target target, long offset, int maxBytes, Duration timeout) {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
+      public void flush() {}
+
+      @Override
+      public Limits limits() {
+        throw new UnsupportedOperationException();
+      }
+    };
   }
 }

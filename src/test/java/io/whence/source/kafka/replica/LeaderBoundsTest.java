@@ -34,7 +34,8 @@ class LeaderBoundsTest {
 
   private PartitionLogs list(Retries<TopicPartition> retries, Cancellation cancellation) {
     return BrokerWait.block(
-        cancellation, wait -> LeaderBounds.list(leaders, topic, List.of(0, 1), retries, wait));
+        cancellation,
+        wait -> LeaderBounds.list(leaders.asBrokers(), topic, List.of(0, 1), retries, wait));
   }
 
   @Test
@@ -44,11 +45,11 @@ class LeaderBoundsTest {
     BrokerWait wait = new BrokerWait(Cancellation.NONE, tasks::add, new Semaphore(256));
 
     var logs =
-        LeaderBounds.list(leaders, topic, List.of(0, 1), new Retries<>(PATIENT), wait)
+        LeaderBounds.list(leaders.asBrokers(), topic, List.of(0, 1), new Retries<>(PATIENT), wait)
             .subscribeAsCompletionStage();
     while (!logs.isDone()) {
       tasks.take().run();
-      if (leaders.requests().size() > 3) {
+      if (leaders.requests().size() > 6) {
         leaders.clearFailures();
       }
     }
@@ -78,6 +79,8 @@ class LeaderBoundsTest {
 
     assertThatThrownBy(() -> logs.snapshot(0)).hasMessageContaining("has no leader");
     // Each attempt sends three requests, and the minimum retry time allows at most six attempts.
-    assertThat(leaders.requests()).hasSizeLessThanOrEqualTo(18);
+    assertThat(leaders.requests())
+        .filteredOn(request -> request.containsKey(FAULTY))
+        .hasSizeLessThanOrEqualTo(18);
   }
 }

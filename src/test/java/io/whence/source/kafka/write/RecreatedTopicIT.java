@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.kafka.Deadline;
-import io.whence.kafka.ReconnectingAdmin;
 import io.whence.kafka.RetryPolicy;
 import io.whence.kafka.TopicIds;
 import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.kafka.protocol.produce.BatchProducer;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;

@@ -1,11 +1,14 @@
-package io.whence.kafka;
+package io.whence.kafka.connection;
 
+import io.whence.kafka.ClientTimeouts;
+import io.whence.kafka.RetryPolicy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -42,6 +45,7 @@ public final class ReconnectingAdmin implements AutoCloseable {
   private static final int MAX_REPLACED_CLIENTS = 4;
 
   private final Object lock = new Object();
+  private final TopicDescriber topics = new TopicDescriber(this::client);
   private final Supplier<Admin> clientFactory;
   private final long responseTimeoutNanos;
   private final long callTimeoutNanos;
@@ -145,6 +149,24 @@ public final class ReconnectingAdmin implements AutoCloseable {
     }
     synchronized (lock) {
       return current.admin();
+    }
+  }
+
+  public TopicDescriber topics() {
+    return topics;
+  }
+
+  /** Returns how many responses the current client has received. */
+  public long responseCount() {
+    synchronized (lock) {
+      return (long) current.responseCount();
+    }
+  }
+
+  /** Returns the cluster ID from the current client's last metadata, without a request. */
+  public Optional<String> clusterId() {
+    synchronized (lock) {
+      return KafkaClients.clusterId(current.admin());
     }
   }
 

@@ -1,4 +1,4 @@
-package io.whence.kafka;
+package io.whence.kafka.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
