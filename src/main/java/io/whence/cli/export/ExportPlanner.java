@@ -65,9 +65,11 @@ final class ExportPlanner {
   ExportPlan plan() throws InterruptedException {
     // Read the topic IDs first. If a topic is recreated afterwards, ExportRecords rejects the stale
     // ID.
-    request
-        .getQueriesList()
-        .forEach(query -> topics.computeIfAbsent(query.getTopic(), this::describe));
+    topics.putAll(
+        TopicSummaries.of(
+            client,
+            request.getSource(),
+            request.getQueriesList().stream().map(WindowQuery::getTopic).toList()));
     ExportPlan plan = resolveWidenedWindow();
     partitionResults.forEach(
         (partition, answer) -> {
@@ -233,10 +235,12 @@ final class ExportPlanner {
   private void fallBackToFullScans(boolean hasNoTimeLimits, ExportPlan plan) {
     // An export without time limits must include records that have no timestamp. Such records match
     // no window, so the export reads the whole log.
-    Predicate<WindowAnswer> needsWholeLog =
-        answer -> needsScan(answer) || (hasNoTimeLimits && !answer.hasError());
-    Map<String, List<Integer>> unresolved = partitionsMatching(needsWholeLog);
-    partitionResults.values().removeIf(needsWholeLog);
+    if (hasNoTimeLimits) {
+      partitionResults.replaceAll(
+          (partition, answer) -> answer.hasError() ? answer : fullScanResult(answer.getBounds()));
+    }
+    Map<String, List<Integer>> unresolved = partitionsMatching(ExportPlanner::needsScan);
+    partitionResults.values().removeIf(ExportPlanner::needsScan);
     bounds(unresolved, IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED, plan)
         .forEach(
             (partition, bounds) -> {
@@ -324,9 +328,5 @@ final class ExportPlanner {
         .setTopicId(topics.getOrDefault(topic, TopicSummary.getDefaultInstance()).getTopicId())
         .setPartition(partition)
         .build();
-  }
-
-  private TopicSummary describe(String topic) {
-    return TopicSummaries.of(client, request.getSource(), topic);
   }
 }

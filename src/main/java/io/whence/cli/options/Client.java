@@ -1,10 +1,16 @@
 package io.whence.cli.options;
 
 import grpc.health.v1.HealthGrpc;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.OutputOptions;
 import io.whence.cli.serverless.LocalChannel;
 import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.ExportRecordsRequest;
@@ -24,12 +30,16 @@ import io.whence.v1.ResolverServiceGrpc.ResolverServiceBlockingStub;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The CLI's gRPC connection to one Whence server. Every call has a deadline. A failed RPC throws
@@ -46,13 +56,15 @@ public final class Client implements AutoCloseable {
 
   private final String server;
   private final Duration timeout;
-  private final Channel channel;
+  private final Channel transport;
+  private Channel channel;
   private final Runnable onClose;
   private volatile Consumer<Object> observer = response -> {};
 
   Client(String server, Duration timeout, Channel channel, Runnable onClose) {
     this.server = server;
     this.timeout = timeout;
+    this.transport = channel;
     this.channel = channel;
     this.onClose = onClose;
   }
@@ -67,7 +79,7 @@ public final class Client implements AutoCloseable {
 
   /** Returns the in-process channel, or empty if the client is connected to a server. */
   public Optional<LocalChannel> localChannel() {
-    return channel instanceof LocalChannel local ? Optional.of(local) : Optional.empty();
+    return transport instanceof LocalChannel local ? Optional.of(local) : Optional.empty();
   }
 
   /** Opens a plaintext connection. Nothing is sent before the first call. */
@@ -104,6 +116,28 @@ public final class Client implements AutoCloseable {
   Client withObserver(Consumer<Object> newObserver) {
     observer = newObserver;
     return this;
+  }
+
+  /** Prepares the connections that a command needs, and shows its long waits on a terminal. */
+  public Client forCommand(CommandSpec command) {
+    localChannel().ifPresent(local -> local.connectFor(command));
+    if (OutputOptions.showsProgress()) {
+      channel =
+          ClientInterceptors.intercept(
+              transport,
+              new WaitNotice(
+                  OutputOptions.defaults(command),
+                  System::nanoTime,
+                  CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS)));
+    }
+    return this;
+  }
+
+  /** Returns a client of the same connection, which its {@link #close} leaves open. */
+  public Client share() {
+    Client shared = new Client(server, timeout, transport, () -> {});
+    shared.channel = channel;
+    return shared;
   }
 
   /** Returns the server as HOST:PORT. */
@@ -185,13 +219,44 @@ public final class Client implements AutoCloseable {
    * @throws CallFailedException if the call fails or times out, even after some responses
    */
   public void export(ExportRecordsRequest request, Consumer<ExportRecordsResponse> onResponse) {
+    exportWhile(
+        request,
+        response -> {
+          onResponse.accept(response);
+          return true;
+        });
+  }
+
+  /** Like {@link #export}, but cancels the call once {@code onResponse} returns false. */
+  public void exportWhile(
+      ExportRecordsRequest request, Predicate<ExportRecordsResponse> onResponse) {
+    List<ClientCall<?, ?>> calls = new ArrayList<>();
+    ClientInterceptor capture =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            ClientCall<Q, R> call = next.newCall(method, options);
+            calls.add(call);
+            return call;
+          }
+        };
     try {
-      ExportServiceGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(timeout)
-          .exportRecords(request)
-          .forEachRemaining(onResponse);
+      var responses =
+          ExportServiceGrpc.newBlockingStub(channel)
+              .withInterceptors(capture)
+              .withDeadlineAfter(timeout)
+              .exportRecords(request);
+      while (responses.hasNext()) {
+        if (!onResponse.test(responses.next())) {
+          return;
+        }
+      }
+      calls.clear();
     } catch (StatusRuntimeException e) {
       throw new CallFailedException(server, e);
+    } finally {
+      calls.forEach(call -> call.cancel("the client needs no more records", null));
     }
   }
 

@@ -108,6 +108,14 @@ public final class QueryOptions implements ConditionalOptions {
         .flatMap(warnings -> warnings);
   }
 
+  /** Returns the topics that are named without a pattern. */
+  public List<String> namedTopics() {
+    return topics.parseTopics(arguments).stream()
+        .map(TopicPartitions::getTopic)
+        .filter(topic -> !TopicPattern.isPattern(topic))
+        .toList();
+  }
+
   private void addMatches(
       List<TopicPattern> patterns, ListTopicsResponse listing, List<TopicPartitions> selections) {
     List<TopicSummary> candidates =

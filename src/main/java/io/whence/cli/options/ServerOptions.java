@@ -124,7 +124,9 @@ public final class ServerOptions implements TopicNames {
   public Client connect() {
     Client client =
         open(text -> OutputOptions.defaults(Objects.requireNonNull(command)).warn(text));
-    return command == null ? client : client.withObserver(new EventTimeNotes(command)::observe);
+    return command == null
+        ? client
+        : client.forCommand(command).withObserver(new EventTimeNotes(command)::observe);
   }
 
   @Override

@@ -19,6 +19,11 @@ import picocli.CommandLine.Spec;
  * exactly one document, even after a failure. Not thread-safe.
  */
 public final class OutputOptions {
+  /**
+   * The text of the progress line, which all instances share. Its monitor guards standard error.
+   */
+  private static final StringBuilder PROGRESS = new StringBuilder();
+
   private Format format = Format.table;
   private volatile boolean usesEventTime;
 
@@ -138,10 +143,13 @@ public final class OutputOptions {
 
   /** Prints a warning to standard error, after any pending output. */
   public void warn(String message) {
-    out().flush();
-    DisplayText.wrap("whence: " + DisplayText.printable(message), columns())
-        .forEach(err()::println);
-    err().flush();
+    synchronized (PROGRESS) {
+      replaceProgress(PROGRESS.toString(), "");
+      out().flush();
+      DisplayText.wrap("whence: " + DisplayText.printable(message), columns())
+          .forEach(err()::println);
+      err().flush();
+    }
   }
 
   /**
@@ -177,13 +185,32 @@ public final class OutputOptions {
 
   /** Replaces the progress line if standard error is a terminal. Empty text clears it. */
   public void progress(String text) {
-    if (Boolean.getBoolean("whence.progress")) {
-      err()
-          .print(
-              "\r\u001b[K"
-                  + DisplayText.truncate(DisplayText.printable(text), Math.min(80, columns()) - 1));
-      err().flush();
+    if (showsProgress()) {
+      synchronized (PROGRESS) {
+        PROGRESS.replace(0, PROGRESS.length(), text);
+        err()
+            .print(
+                "\r\u001b[K"
+                    + DisplayText.truncate(
+                        DisplayText.printable(text), Math.min(80, columns()) - 1));
+        err().flush();
+      }
     }
+  }
+
+  /** Like {@link #progress}, but only if the line is empty or still has the caller's last text. */
+  public void replaceProgress(String previous, String text) {
+    synchronized (PROGRESS) {
+      if ((PROGRESS.isEmpty() || previous.contentEquals(PROGRESS))
+          && !text.contentEquals(PROGRESS)) {
+        progress(text);
+      }
+    }
+  }
+
+  /** Returns whether standard error is a terminal. */
+  public static boolean showsProgress() {
+    return Boolean.getBoolean("whence.progress");
   }
 
   public void table(TextTable table) {

@@ -16,9 +16,10 @@ import io.whence.v1.AppendResult;
 import io.whence.v1.Compression;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.ExportChunk;
+import io.whence.v1.ExportRange;
+import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.PartitionDescription;
-import io.whence.v1.ReadRequest;
-import io.whence.v1.ReadResponse;
 import io.whence.v1.RecordData;
 import io.whence.v1.TopicSummary;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,7 +152,7 @@ final class Destination implements AutoCloseable {
   }
 
   private void warn(String text) {
-    output.progress("");
+
     output.warn(topic.getTopic() + " " + text);
   }
 
@@ -166,14 +168,32 @@ final class Destination implements AutoCloseable {
   /** Returns the topic's recent records, which are read once. */
   KeySample sample() {
     if (sample == null) {
-      sample = KeySample.take(partitions, this::read);
+      sample = KeySampler.take(partitions, this::read);
+      if (sample.lostRecords()) {
+        var request =
+            DescribeTopicRequest.newBuilder()
+                .setSource(topic.getSource())
+                .setTopic(topic.getTopic())
+                .addAllPartitions(
+                    partitions.stream().map(PartitionDescription::getPartition).toList())
+                .build();
+        sample =
+            KeySampler.take(
+                client.log(log -> log.describeTopic(request)).getPartitionsList(), this::read);
+      }
     }
     return sample;
   }
 
-  private ReadResponse read(ReadRequest.Builder request) {
-    return client.log(
-        log -> log.read(request.setSource(topic.getSource()).setTopic(topic.getTopic()).build()));
+  private void read(List<ExportRange> ranges, Predicate<ExportChunk> onChunk) {
+    ExportRecordsRequest.Builder request =
+        ExportRecordsRequest.newBuilder().setSource(topic.getSource());
+    ranges.forEach(
+        range ->
+            request.addRanges(
+                range.toBuilder().setTopic(topic.getTopic()).setTopicId(topic.getTopicId())));
+    client.exportWhile(
+        request.build(), response -> response.getChunksList().stream().allMatch(onChunk));
   }
 
   /** Continues with the rule of the first run, because another one would split keys. */

@@ -127,9 +127,12 @@ final class DestinationOptions {
   }
 
   /**
-   * Opens the destination on a separate connection, because appends run concurrently with reads.
+   * Opens the destination.
+   *
+   * @param inputTopics the topics that the command line names
    */
-  Destination open(ServerOptions server, Client inputClient, OutputOptions output) {
+  Destination open(
+      ServerOptions server, Client inputClient, List<String> inputTopics, OutputOptions output) {
     if (partitioner != null && partitioning != Partitioning.key) {
       throw new BadInputException("--partitioner", "--partitioner requires --partition-by key");
     }
@@ -149,7 +152,10 @@ final class DestinationOptions {
             "--dir", "--dir is read-only; name the destination with --to-bootstrap-server");
       }
       return Destination.open(
-          server.connect(), source == null ? server.source() : source, this, output);
+          connectBeside(server, inputClient, inputTopics),
+          source == null ? server.source() : source,
+          this,
+          output);
     }
     try {
       return Destination.open(connect(bootstrap, inputClient.timeout(), output), "", this, output);
@@ -163,13 +169,28 @@ final class DestinationOptions {
     }
   }
 
+  /** Shares the input's broker connections if it names topics, which it opens before any append. */
+  private static Client connectBeside(
+      ServerOptions server, Client input, List<String> inputTopics) {
+    if (inputTopics.isEmpty() || input.localChannel().isEmpty()) {
+      return server.connect();
+    }
+    input.localChannel().orElseThrow().expect(inputTopics);
+    return input.share();
+  }
+
   private Client connect(String brokers, Duration timeout, OutputOptions output) {
     Map<String, String> settings =
         commandConfig == null ? Map.of() : new ClientFile(commandConfig).settings();
     return Client.inProcess(
-        LocalChannel.toCluster(
-            "kafka", brokers, settings, timeout, text -> output.warn(withDestinationOptions(text))),
-        timeout);
+            LocalChannel.toCluster(
+                "kafka",
+                brokers,
+                settings,
+                timeout,
+                text -> output.warn(withDestinationOptions(text))),
+            timeout)
+        .forCommand(output.commandSpec());
   }
 
   /**

@@ -2,12 +2,7 @@ package io.whence.cli.replay;
 
 import com.google.protobuf.ByteString;
 import io.whence.cli.export.FramingFields;
-import io.whence.cli.output.CallFailedException;
-import io.whence.cli.output.Failure;
-import io.whence.v1.PartitionDescription;
 import io.whence.v1.ReadRecord;
-import io.whence.v1.ReadRequest;
-import io.whence.v1.ReadResponse;
 import io.whence.v1.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -17,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
  * Recent keys of a topic, with the partitions in which the topic's own producers put them. Copies
@@ -25,13 +19,6 @@ import java.util.function.Function;
  * keys, which librdkafka places at random. Not thread-safe.
  */
 final class KeySample {
-  private static final int RECORDS_PER_READ = 64;
-  private static final int ENOUGH_RECORDS = 512;
-  private static final int MAX_READS = 64;
-  private static final long MAX_BYTES = 16 << 20;
-
-  /** The factor by which the distance from the log end grows while the reads find mostly copies. */
-  private static final int DISTANCE_FACTOR = 8;
 
   /** The error reasons that a retry would not change. */
   private static final Set<String> UNREADABLE_REASONS =
@@ -42,79 +29,21 @@ final class KeySample {
   private final Map<String, Boolean> allFramed = new HashMap<>();
   private final Set<Integer> keySchemaIds = new TreeSet<>();
   private final Set<Integer> keySizes = new HashSet<>();
-  private int reads;
-  private int ownRecords;
-  private long bytes;
+
   private String problem = "";
-  private boolean unreadable;
+  private String problemReason = "";
 
   /** Creates an empty sample. */
   KeySample(int partitionCount) {
     this.partitionCount = partitionCount;
   }
 
-  /**
-   * Samples a topic. A failed read ends the sample and sets its {@link #problem}.
-   *
-   * @param partitions all partitions of the topic
-   * @param reader sends a Read request, after adding the source and the topic
-   */
-  static KeySample take(
-      List<PartitionDescription> partitions, Function<ReadRequest.Builder, ReadResponse> reader) {
-    KeySample sample = new KeySample(partitions.size());
-    try {
-      for (PartitionDescription partition : partitions) {
-        if (partition.hasError()) {
-          sample.problem = partition.getError().getMessage();
-        } else {
-          sample.readBackwards(partition, reader);
-        }
-      }
-    } catch (CallFailedException e) {
-      Failure failure = Failure.of(e);
-      sample.problem = failure.message();
-      sample.unreadable = UNREADABLE_REASONS.contains(failure.reason());
-    }
-    return sample;
+  void setProblem(String message, String reason) {
+    problem = message;
+    problemReason = reason;
   }
 
-  private void readBackwards(
-      PartitionDescription partition, Function<ReadRequest.Builder, ReadResponse> reader) {
-    long logStart = partition.getLogStartOffset();
-    long unreadEnd = partition.getHighWatermark();
-    for (long distance = RECORDS_PER_READ;
-        unreadEnd > logStart && !isFull();
-        distance *= DISTANCE_FACTOR) {
-      long start = Math.max(logStart, partition.getHighWatermark() - distance);
-      ReadRequest.Builder request =
-          ReadRequest.newBuilder()
-              .setPartition(partition.getPartition())
-              .setMaxRecords((int) Math.min(RECORDS_PER_READ, unreadEnd - start));
-      // Without an offset, the read succeeds even if retention has just advanced the log start.
-      ReadResponse response = reader.apply(start == logStart ? request : request.setOffset(start));
-      reads++;
-      bytes += response.getSerializedSize();
-      List<ReadRecord> own =
-          response.getRecordsList().stream().filter(record -> !isCopy(record)).toList();
-      own.forEach(record -> add(record, partition.getPartition()));
-      if (2 * own.size() > response.getRecordsCount()) {
-        return;
-      }
-      unreadEnd = start;
-    }
-  }
-
-  private boolean isFull() {
-    return ownRecords >= ENOUGH_RECORDS || reads >= MAX_READS || bytes >= MAX_BYTES;
-  }
-
-  private static boolean isCopy(ReadRecord record) {
-    return record.getHeadersList().stream()
-        .anyMatch(header -> header.getKey().equals(ReplayRecord.ORIGIN_HEADER));
-  }
-
-  private void add(ReadRecord record, int partition) {
-    ownRecords++;
+  void add(ReadRecord record, int partition) {
     addFraming("key", record.getKey(), record);
     addFraming("value", record.getValue(), record);
     ByteString key = record.getKey();
@@ -202,6 +131,11 @@ final class KeySample {
 
   /** Returns whether the {@link #problem} is permanent, such as a missing permission. */
   boolean isUnreadable() {
-    return unreadable;
+    return UNREADABLE_REASONS.contains(problemReason);
+  }
+
+  /** Returns whether retention deleted records before they could be sampled. */
+  boolean lostRecords() {
+    return problemReason.equals("OFFSET_OUT_OF_RANGE");
   }
 }

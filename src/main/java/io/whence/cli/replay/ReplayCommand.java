@@ -109,7 +109,12 @@ public final class ReplayCommand implements Callable<Integer>, ChangesCluster {
     rejectUnusedOptions();
     Window window = selection.validate();
     try (Client client = file == null ? selection.connect(server) : server.connect();
-        Destination destination = target.open(server, client, output());
+        Destination destination =
+            target.open(
+                server,
+                client,
+                file == null ? selection.query.namedTopics() : List.of(),
+                output());
         ReplayInput input = openInput(client, window)) {
       ReplayState.Identity identity =
           ReplayState.Identity.of(

@@ -14,6 +14,8 @@ import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.ReadRecord;
+import io.whence.v1.TopicPartitions;
+import io.whence.v1.TopicSummary;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -40,8 +42,12 @@ record TopicInput(
    */
   @Override
   public String fingerprint() {
-    return selection.query.selectedPartitions(client, source).stream()
-        .map(scope -> TopicSummaries.of(client, source, scope.getTopic()).getEventTime())
+    List<String> topics =
+        selection.query.selectedPartitions(client, source).stream()
+            .map(TopicPartitions::getTopic)
+            .toList();
+    return TopicSummaries.of(client, source, topics).values().stream()
+        .map(TopicSummary::getEventTime)
         .distinct()
         .sorted()
         .collect(Collectors.joining("", isolation.name(), ""));
@@ -87,8 +93,9 @@ record TopicInput(
   private void requirePartitions(
       List<String> topics, List<ExportRange> ranges, Destination destination) {
     if (destination.requiresEqualPartitionCounts()) {
-      topics.forEach(
-          topic -> destination.requireSamePartitionCount(TopicSummaries.of(client, source, topic)));
+      TopicSummaries.of(client, source, topics)
+          .values()
+          .forEach(destination::requireSamePartitionCount);
     }
     ranges.forEach(range -> destination.requirePartition(range.getPartition(), range.getTopic()));
   }

@@ -43,6 +43,8 @@ final class CommandSettings {
     clientSettings.putIfAbsent("metric.reporters", "");
     clientSettings.putIfAbsent("enable.metrics.push", false);
     clientSettings.putIfAbsent("bootstrap.resolve.timeout.ms", Integer.MAX_VALUE);
+    // The admin client pauses this long between the group protocols that it tries.
+    clientSettings.putIfAbsent("retry.backoff.ms", 10);
     return clientSettings;
   }
 }

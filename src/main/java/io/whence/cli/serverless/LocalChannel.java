@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * An in-process gRPC channel that passes the calls of blocking stubs directly to the service layer.
@@ -139,6 +141,16 @@ public final class LocalChannel extends Channel implements AutoCloseable {
    */
   public void allowAppends() {
     sources.allowAppends();
+  }
+
+  /** Makes the first request open all connections of a command at the same time. */
+  public void connectFor(CommandSpec command) {
+    sources.connectFor(BrokerUses.of(command));
+  }
+
+  /** Names the topics of later requests, so that the first request opens them too. */
+  public void expect(Collection<String> topics) {
+    sources.expect(topics);
   }
 
   @Override

@@ -1,17 +1,22 @@
 package io.whence.cli.serverless;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Comparators;
 import com.google.common.net.HostAndPort;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.BrokerUnreachableException;
 import io.whence.commit.kafka.KafkaGroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOptions;
 import io.whence.kafka.ClientSecurity;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.kafka.protocol.probe.BootstrapProbe;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.service.call.OpenSources;
 import io.whence.source.SourceCatalog;
+import io.whence.source.TopicInfo;
+import io.whence.source.kafka.BrokerUse;
 import io.whence.source.kafka.KafkaEvents;
 import io.whence.source.kafka.KafkaOptions;
 import io.whence.source.kafka.KafkaSource;
@@ -26,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,7 +49,16 @@ final class LocalKafka implements LocalSource {
   /** Long enough to be effectively unlimited for a CLI command. */
   private static final Duration UNLIMITED = Duration.ofDays(1);
 
+  /**
+   * The silence after which the connection is probed. A TLS or SASL handshake gets three times
+   * this.
+   */
   private static final long CONNECTION_PROBE_DELAY_MS = 1000;
+
+  /** The most responses that precede the last one of a healthy listing. More indicate a loop. */
+  private static final int LISTING_RESPONSES = 6;
+
+  private static final long PROGRESS_CHECK_MS = 50;
 
   /** Finding a hung broker takes four seconds, and Kafka stops advertising it after 9 to 18. */
   private static final int MAX_LISTING_ATTEMPTS = 5;
@@ -62,6 +77,7 @@ final class LocalKafka implements LocalSource {
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
   private boolean writable;
+  private Set<BrokerUse> uses = Set.of();
 
   /** The bootstrap servers that have not been found to hang. */
   private BootstrapServers bootstrap;
@@ -88,20 +104,16 @@ final class LocalKafka implements LocalSource {
 
     try {
       KafkaSource opened = openSource(topics, threads, 1);
+      opened.connect(
+          opened.topicCount() == 0 ? Set.of() : uses,
+          withGroups ? List.of() : opened.topics().stream().map(TopicInfo::name).toList());
       if (withGroups) {
         groups =
-            KafkaGroupOffsets.open(
-                new KafkaGroupOptions(
-                    name,
-                    settingsFor(opened.clients().knownServers().orElse(bootstrap.toString())),
-                    requestTimeout,
-                    Clock.systemUTC(),
-                    threads.workers,
-                    KafkaGroupOptions.defaultTransactionPrefix(name),
-                    new KafkaGroupOptions.RequestCacheLimits(UNLIMITED, MAX_REQUEST_IDS)),
-                opened.clients(),
-                threads,
-                Optional.empty());
+            KafkaGroupOffsets.openWith(
+                opened.admin(), groupOptions(opened, threads), opened.clients(), threads);
+        if (uses.contains(BrokerUse.COMMITS)) {
+          groups.connect();
+        }
       }
 
       return new OpenSources(
@@ -126,7 +138,7 @@ final class LocalKafka implements LocalSource {
     FirstTopicListing listing = new FirstTopicListing();
     KafkaSource opened = KafkaSource.open(name, options(topics, threads, listing));
     source = opened;
-    List<HostAndPort> hung = listing.findHungServers();
+    List<HostAndPort> hung = listing.findHungServers(opened.admin());
     if (!hung.isEmpty()) {
       bootstrap = bootstrap.without(hung);
       warnings.accept(
@@ -144,6 +156,17 @@ final class LocalKafka implements LocalSource {
     }
     close();
     return openSource(topics, threads, attempt + 1);
+  }
+
+  private KafkaGroupOptions groupOptions(KafkaSource opened, LocalThreads threads) {
+    return new KafkaGroupOptions(
+        name,
+        settingsFor(opened.clients().knownServers().orElse(bootstrap.toString())),
+        requestTimeout,
+        Clock.systemUTC(),
+        threads.workers,
+        KafkaGroupOptions.defaultTransactionPrefix(name),
+        new KafkaGroupOptions.RequestCacheLimits(UNLIMITED, MAX_REQUEST_IDS));
   }
 
   private Map<String, Object> settingsFor(String bootstrapServers) {
@@ -170,6 +193,11 @@ final class LocalKafka implements LocalSource {
   @Override
   public void allowAppends() {
     writable = true;
+  }
+
+  @Override
+  public void connectFor(Set<BrokerUse> newUses) {
+    uses = newUses;
   }
 
   private Optional<BrokerUnreachableException> diagnose(boolean timedOut) {
@@ -217,9 +245,27 @@ final class LocalKafka implements LocalSource {
       finished.countDown();
     }
 
-    /** Probes the bootstrap servers if the listing is slow. Throws if none of them is usable. */
-    List<HostAndPort> findHungServers() throws InterruptedException {
-      if (finished.await(CONNECTION_PROBE_DELAY_MS, TimeUnit.MILLISECONDS)) {
+    /** Waits while a distant broker keeps responding, and returns whether the listing finished. */
+    private boolean awaitWhileProgressing(ReconnectingAdmin admin) throws InterruptedException {
+      boolean plain = ClientSecurity.protocol(settings.get()).equals("PLAINTEXT");
+      Duration patience =
+          Comparators.min(
+              requestTimeout, Duration.ofMillis(CONNECTION_PROBE_DELAY_MS * (plain ? 1 : 3)));
+      Deadline silence = Deadline.in(patience);
+      long seen = 0;
+      while (!finished.await(PROGRESS_CHECK_MS, TimeUnit.MILLISECONDS) && !silence.isExpired()) {
+        long responses = admin.responseCount();
+        if (responses > seen && responses <= LISTING_RESPONSES) {
+          seen = responses;
+          silence = Deadline.in(patience);
+        }
+      }
+      return finished.getCount() == 0;
+    }
+
+    /** Probes the bootstrap servers if the listing stalls. Throws if none of them is usable. */
+    List<HostAndPort> findHungServers(ReconnectingAdmin admin) throws InterruptedException {
+      if (awaitWhileProgressing(admin)) {
         return List.of();
       }
       ConnectionDiagnosis.Result result =

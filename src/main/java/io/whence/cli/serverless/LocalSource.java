@@ -1,6 +1,8 @@
 package io.whence.cli.serverless;
 
 import io.whence.service.call.OpenSources;
+import io.whence.source.kafka.BrokerUse;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -17,6 +19,9 @@ interface LocalSource extends AutoCloseable {
 
   /** Makes the source writable the next time it is opened. Read-only sources ignore this call. */
   default void allowAppends() {}
+
+  /** Names the connections to open together with the source, instead of on first use. */
+  default void connectFor(Set<BrokerUse> uses) {}
 
   @Override
   default void close() {}

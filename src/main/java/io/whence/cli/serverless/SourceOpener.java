@@ -3,6 +3,7 @@ package io.whence.cli.serverless;
 import io.grpc.Status;
 import io.whence.decode.RecordDecoder;
 import io.whence.service.call.OpenSources;
+import io.whence.source.kafka.BrokerUse;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.DescribeTopicRequest;
@@ -17,6 +18,7 @@ import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.TimestampQuery;
 import io.whence.v1.WindowQuery;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,16 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
 
   void allowAppends() {
     source.allowAppends();
+  }
+
+  void connectFor(Set<BrokerUse> uses) {
+    source.connectFor(uses);
+  }
+
+  void expect(Collection<String> names) {
+    if (openSources == null) {
+      topics.addAll(names);
+    }
   }
 
   void decodeWith(RecordDecoder decoder) {

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.whence.cli.output.CallFailedException;
+import io.whence.v1.ExportChunk;
+import io.whence.v1.ExportRange;
 import io.whence.v1.PartitionDescription;
 import io.whence.v1.ReadRecord;
-import io.whence.v1.ReadRequest;
-import io.whence.v1.ReadResponse;
 import io.whence.v1.RecordData;
 import io.whence.v1.RecordHeader;
 import io.whence.v1.TopicSummary;
@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -60,7 +62,7 @@ class KeyPlacementTest {
     logs.forEach(log -> log.addAll(Collections.nCopies(100_000, copy)));
 
     assertThat(choose().summary().orElseThrow()).contains("crc32", "all 30 keys");
-    assertThat(reads).isLessThanOrEqualTo(5 * PARTITIONS);
+    assertThat(reads).isLessThanOrEqualTo(5);
   }
 
   @Test
@@ -69,6 +71,15 @@ class KeyPlacementTest {
     produce(KeyPartitioner.fnv1a, 0, 1000);
 
     assertThat(choose().rule()).isEqualTo(KeyPartitioner.fnv1a);
+  }
+
+  @Test
+  void keysBetweenCompactionGaps_areFound() throws IOException {
+    logs.forEach(log -> log.addAll(Collections.nCopies(10_000, null)));
+    produce(KeyPartitioner.crc32, 0, 30);
+    logs.forEach(log -> log.addAll(Collections.nCopies(10_000, null)));
+
+    assertThat(choose().summary().orElseThrow()).contains("crc32", "all 30 keys");
   }
 
   @Test
@@ -115,9 +126,9 @@ class KeyPlacementTest {
   void temporaryReadFailure_isAnErrorInsteadOfAGuess() {
     produce(KeyPartitioner.crc32, 0, 30);
     KeySample sample =
-        KeySample.take(
+        KeySampler.take(
             partitions(),
-            request -> {
+            (ranges, onChunk) -> {
               throw new CallFailedException("s", Status.DEADLINE_EXCEEDED.asRuntimeException());
             });
 
@@ -154,7 +165,7 @@ class KeyPlacementTest {
   }
 
   private KeySample sample() {
-    return KeySample.take(partitions(), this::read);
+    return KeySampler.take(partitions(), this::read);
   }
 
   private List<PartitionDescription> partitions() {
@@ -168,13 +179,22 @@ class KeyPlacementTest {
         .toList();
   }
 
-  private ReadResponse read(ReadRequest.Builder request) {
+  /** A null record is a gap that compaction has left. */
+  private void read(List<ExportRange> ranges, Predicate<ExportChunk> onChunk) {
     reads++;
-    int start = (int) request.getOffset();
-    return ReadResponse.newBuilder()
-        .addAllRecords(
-            logs.get(request.getPartition()).subList(start, start + request.getMaxRecords()))
-        .build();
+    for (int i = 0; i < ranges.size(); i++) {
+      ExportRange range = ranges.get(i);
+      ExportChunk.Builder chunk = ExportChunk.newBuilder().setRangeIndex(i);
+      logs
+          .get(range.getPartition())
+          .subList((int) range.getStartOffset(), (int) range.getEndOffset())
+          .stream()
+          .filter(Objects::nonNull)
+          .forEach(chunk::addRecords);
+      if (!onChunk.test(chunk.build())) {
+        return;
+      }
+    }
   }
 
   private static ByteString key(int number) {

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.whence.cli.replay.ReplayEncoder.ValueForm;
+import io.whence.v1.ExportChunk;
 import io.whence.v1.PartitionDescription;
 import io.whence.v1.ReadRecord;
-import io.whence.v1.ReadResponse;
 import io.whence.v1.RecordData;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -100,8 +100,12 @@ class ValueFormCheckTest {
   private static KeySample sample(ByteString key, ByteString value) {
     var partition = PartitionDescription.newBuilder().setHighWatermark(1).build();
     var records =
-        ReadResponse.newBuilder().addRecords(ReadRecord.newBuilder().setKey(key).setValue(value));
-    return KeySample.take(List.of(partition), request -> records.build());
+        ExportChunk.newBuilder().addRecords(ReadRecord.newBuilder().setKey(key).setValue(value));
+    return KeySampler.take(
+        List.of(partition),
+        (ranges, onChunk) -> {
+          var unused = onChunk.test(records.build());
+        });
   }
 
   private static ReplayRecord line(int number, ByteString key) {
