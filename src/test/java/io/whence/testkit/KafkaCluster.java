@@ -63,7 +63,9 @@ public final class KafkaCluster implements AutoCloseable {
    * through its link, so a client that bootstraps from the links uses no other route.
    */
   public static KafkaCluster behindLinks(List<SlowLink> links, Map<String, String> overrides) {
-    KafkaCluster cluster = new KafkaCluster(Directories.temporary("whence-cluster"), BROKERS);
+    KafkaCluster cluster =
+        new KafkaCluster(
+            Directories.temporary("whence-cluster"), links.size() == 1 ? List.of(1) : BROKERS);
     try {
       links.forEach(link -> cluster.startLinked(link, overrides));
     } catch (IllegalStateException e) {
@@ -84,7 +86,7 @@ public final class KafkaCluster implements AutoCloseable {
                   "PLAINTEXT://127.0.0.1:" + settings.clientPort() + ",LINK://127.0.0.1:";
               Map<String, String> all = new HashMap<>(overrides);
               all.put("advertised.listeners", prefix + link.port());
-              all.put(
+              all.putIfAbsent(
                   "listener.security.protocol.map",
                   "PLAINTEXT:PLAINTEXT,LINK:PLAINTEXT,CONTROLLER:PLAINTEXT");
               if (nodes.isEmpty()) {
