@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
@@ -142,9 +143,10 @@ public final class DistantCluster {
   }
 
   /** Gives each partition that many records of 1,000 bytes, with keys placed by murmur2. */
-  public static void createTopic(KafkaCluster cluster, String topic, int partitions, int records) {
+  public static void createTopic(KafkaCluster cluster, String topic, int partitions, int records)
+      throws Exception {
     try (Admin admin = cluster.admin()) {
-      KafkaTopics.create(admin, topic, partitions);
+      admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 1))).all().get();
     }
     Map<String, Object> settings =
         Map.of(
@@ -157,6 +159,7 @@ public final class DistantCluster {
     int[] counts = new int[partitions];
     try (var producer =
         KafkaProducers.create(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+      producer.partitionsFor(topic); // Waits until a broker knows the topic.
       for (int number = 0, sent = 0; sent < partitions * records; number++) {
         byte[] key = ("customer-" + number).getBytes(UTF_8);
         int partition = Utils.toPositive(Utils.murmur2(key)) % partitions;

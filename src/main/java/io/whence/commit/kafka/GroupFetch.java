@@ -6,6 +6,7 @@ import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
+import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.time.Duration;
@@ -31,7 +32,9 @@ final class GroupFetch {
   /** The heap of a committed offset in the admin client's result and in its {@link Group}. */
   static final long OFFSET_BYTES = 200;
 
-  private static final int GROUPS_PER_REQUEST = 100;
+  /** Each batch takes four round trips, and its offsets are counted only once they have arrived. */
+  private static final int GROUPS_PER_REQUEST =
+      Math.max(100, HeapShare.CALLS.capacity(256 << 10, 500));
 
   /**
    * The maximum number of offsets to fetch, which bounds memory use. Whence's API also limits the
