@@ -11,11 +11,13 @@ import io.whence.v1.ReadRequest;
 import io.whence.v1.ResolveTimestampRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Counts the requests and connections that commands and calls need, which distance multiplies. */
 @Tag(Tags.SLOW)
 class RoundTripsIT {
+  private static final int CALLS = 40;
   private static final List<Integer> PARTITION_COUNTS = List.of(4, 200);
   private static final Queue<SlowLink.Request> REQUESTS = new ConcurrentLinkedQueue<>();
 
@@ -95,9 +98,11 @@ class RoundTripsIT {
       // A transaction polls until the coordinator has finished, so its requests vary.
       List<ApiKeys> apis = apis(sent, "(?!.*transactions).*");
       assertThat(apis).doesNotContain(ApiKeys.DESCRIBE_TOPIC_PARTITIONS);
+      // Descriptions of several topics share a request only while they wait for an earlier one.
+
       assertThat(apis)
           .filteredOn(api -> api == ApiKeys.METADATA)
-          .hasSizeLessThanOrEqualTo(17 + (int) backgroundChecks);
+          .hasSizeLessThanOrEqualTo((command.contains("*") ? 21 : 17) + (int) backgroundChecks);
       assertThat(apis)
           .filteredOn(api -> api != ApiKeys.METADATA && api != ApiKeys.API_VERSIONS)
           .isNotEmpty()
@@ -108,8 +113,10 @@ class RoundTripsIT {
   @Test
   void repeatedCallsThroughAServer_openNoConnectionAndRepeatNoCheck(@TempDir Path data)
       throws InterruptedException {
+    // The tests' usual heap of 128 MiB would limit each round of fetches to 50 partitions.
     try (ServerProcess server =
-            ServerProcess.start(
+            ServerProcess.startWith(
+                List.of("-Xmx1g"),
                 data,
                 "whence.embedded.enabled=false",
                 "whence.kafka.prod.start=never",
@@ -117,9 +124,10 @@ class RoundTripsIT {
         Client client = server.client()) {
       for (int count : PARTITION_COUNTS) {
         ReadRequest read = ReadRequest.newBuilder().setTopic("t" + count).build();
-        assertThat(secondCall(() -> assertThat(client.log.read(read).getRecordsList()).hasSize(6)))
-            .containsExactly(
-                ApiKeys.LIST_OFFSETS, ApiKeys.LIST_OFFSETS, ApiKeys.LIST_OFFSETS, ApiKeys.FETCH);
+        List<ApiKeys> reads =
+            repeat(() -> assertThat(client.log.read(read).getRecordsList()).hasSize(6));
+        assertThat(Collections.frequency(reads, ApiKeys.LIST_OFFSETS)).isEqualTo(3 * CALLS);
+        assertThat(Collections.frequency(reads, ApiKeys.FETCH)).isBetween(CALLS, 2 * CALLS - 1);
 
         var lookup = ResolveTimestampRequest.newBuilder();
         lookup
@@ -128,8 +136,8 @@ class RoundTripsIT {
             .getPositionBuilder()
             .getAtOrAfterBuilder()
             .setEpochMs(DistantCluster.START_MS + 1);
-        List<ApiKeys> apis =
-            secondCall(
+        List<ApiKeys> lookups =
+            repeat(
                 () ->
                     assertThat(
                             client
@@ -139,19 +147,23 @@ class RoundTripsIT {
                                 .getAnswersList())
                         .hasSize(count)
                         .allMatch(answer -> answer.getOffset() == 1));
-        assertThat(apis)
-            .startsWith(ApiKeys.LIST_OFFSETS, ApiKeys.LIST_OFFSETS, ApiKeys.FETCH, ApiKeys.FETCH)
-            .hasSizeLessThanOrEqualTo(count == 4 ? 4 : 10);
+        assertThat(Collections.frequency(lookups, ApiKeys.LIST_OFFSETS)).isEqualTo(2 * CALLS);
+        assertThat(Collections.frequency(lookups, ApiKeys.FETCH)).isBetween(2 * CALLS, 4 * CALLS);
       }
     }
   }
 
-  /** Returns the requests of a repeated call, without the periodic Metadata requests. */
-  private static List<ApiKeys> secondCall(Runnable call) {
+  /**
+   * Returns the requests of repeated calls, which may connect or read metadata only occasionally.
+   */
+  private static List<ApiKeys> repeat(Runnable call) {
     call.run();
-    return apis(observe(call), "whence-(reads|bounds|lookups)").stream()
-        .filter(api -> api != ApiKeys.METADATA)
-        .toList();
+    List<ApiKeys> apis =
+        apis(observe(() -> IntStream.range(0, CALLS).forEach(i -> call.run())), ".*");
+    assertThat(apis)
+        .filteredOn(api -> api != ApiKeys.LIST_OFFSETS && api != ApiKeys.FETCH)
+        .hasSizeLessThan(CALLS);
+    return apis;
   }
 
   /** Omits the diagnosis that a command starts if the machine stalls. */

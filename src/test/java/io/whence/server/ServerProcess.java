@@ -127,6 +127,10 @@ public final class ServerProcess implements AutoCloseable {
     return awaitLog(" ready: ", launch(data, settings));
   }
 
+  static ServerProcess startWith(List<String> jvmOptions, Path data, String... settings) {
+    return awaitLog(" ready: ", launch(jvmOptions, data, settings));
+  }
+
   /** Starts a server with additional environment variables and waits until it is ready. */
   public static ServerProcess start(
       Map<String, String> environment, Path data, String... settings) {

@@ -3,21 +3,23 @@ package io.whence.cli.export;
 import com.google.common.collect.Maps;
 import io.whence.cli.options.Client;
 import io.whence.v1.DescribeTopicRequest;
-import io.whence.v1.ListTopicsRequest;
-import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.TopicSummary;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
  * Requests topic summaries. Each DescribeTopic call names only a partition that cannot exist, which
  * keeps the response small and waits for no leader.
  */
 public final class TopicSummaries {
-  /** Beyond this many topics, listing all topics takes fewer round trips. */
-  private static final int MAX_DESCRIBED = 2;
+  /** Concurrent calls share one request to Kafka. */
+  private static final int MAX_CONCURRENT_CALLS = 32;
 
   private TopicSummaries() {}
 
@@ -32,24 +34,30 @@ public final class TopicSummaries {
     return client.log(log -> log.describeTopic(request(source, topic).build())).getTopic();
   }
 
-  /** Returns the summaries of several topics by name, in a fixed number of round trips. */
+  /**
+   * Returns the summaries of several topics by name, or throws the failure of the first bad one.
+   */
   public static Map<String, TopicSummary> of(Client client, String source, List<String> topics) {
     client.localChannel().ifPresent(local -> local.expect(topics));
-    Map<String, TopicSummary> listed = new HashMap<>();
-    if (Set.copyOf(topics).size() > MAX_DESCRIBED) {
-      // A command without a server has only just listed the topics.
-      var request =
-          ListTopicsRequest.newBuilder()
-              .setSource(source)
-              .setRefresh(client.localChannel().isEmpty())
-              .build();
-      ListTopicsResponse response = client.log(log -> log.listTopics(request));
-      if (response.getSourcesCount() == 1) {
-        response.getTopicsList().forEach(topic -> listed.put(topic.getTopic(), topic));
+    ExecutorService threads = Executors.newFixedThreadPool(MAX_CONCURRENT_CALLS);
+    try {
+      Map<String, CompletableFuture<TopicSummary>> calls = new LinkedHashMap<>();
+      for (String topic : new LinkedHashSet<>(topics)) {
+        // The first call runs alone, because it connects.
+        calls.put(
+            topic,
+            calls.isEmpty()
+                ? CompletableFuture.completedFuture(of(client, source, topic))
+                : CompletableFuture.supplyAsync(() -> of(client, source, topic), threads));
       }
+      return new LinkedHashMap<>(Maps.transformValues(calls, CompletableFuture::join));
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RuntimeException failure) {
+        throw failure;
+      }
+      throw e;
+    } finally {
+      threads.shutdownNow();
     }
-    // DescribeTopic explains why a topic is not listed.
-    return Maps.toMap(
-        topics, topic -> listed.computeIfAbsent(topic, name -> of(client, source, name)));
   }
 }

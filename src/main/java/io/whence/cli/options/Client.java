@@ -44,7 +44,8 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * The CLI's gRPC connection to one Whence server. Every call has a deadline. A failed RPC throws
  * {@link CallFailedException}, whereas errors of individual partitions are returned in the
- * response. Not thread-safe.
+ * response. Once it is set up, it can make concurrent calls; see {@link LocalChannel} for an
+ * exception.
  */
 public final class Client implements AutoCloseable {
   // A lookup response for 10,000 partitions is about 1 MiB, but a Read response with 10,000

@@ -1,10 +1,12 @@
 package io.whence.cli.replay;
 
 import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.whence.cli.export.TopicSummaries;
 import io.whence.cli.options.Client;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Plurals;
 import io.whence.cli.replay.DestinationOptions.Partitioning;
@@ -23,6 +25,7 @@ import io.whence.v1.PartitionDescription;
 import io.whence.v1.RecordData;
 import io.whence.v1.TopicSummary;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * configuration. Several threads may call {@link #append} while one thread prepares records.
  */
 final class Destination implements AutoCloseable {
+  private static final int SAMPLE_ATTEMPTS = 10;
+
   final TopicSummary topic;
 
   /** Identifies the destination in messages, by its Whence source name or its broker addresses. */
@@ -181,6 +186,9 @@ final class Destination implements AutoCloseable {
             KeySampler.take(
                 client.log(log -> log.describeTopic(request)).getPartitionsList(), this::read);
       }
+      if (!sample.problem().isEmpty() && !sample.isUnreadable()) {
+        warn("could not be sampled in full, so its keys are not all checked: " + sample.problem());
+      }
     }
     return sample;
   }
@@ -192,8 +200,19 @@ final class Destination implements AutoCloseable {
         range ->
             request.addRanges(
                 range.toBuilder().setTopic(topic.getTopic()).setTopicId(topic.getTopicId())));
-    client.exportWhile(
-        request.build(), response -> response.getChunksList().stream().allMatch(onChunk));
+    for (int attempt = 1; ; attempt++) {
+      try {
+        client.exportWhile(
+            request.build(), response -> response.getChunksList().stream().allMatch(onChunk));
+        return;
+      } catch (CallFailedException e) {
+        // A small server runs only two exports at a time.
+        if (attempt == SAMPLE_ATTEMPTS || !Failure.of(e).reason().equals("OVERLOADED")) {
+          throw e;
+        }
+        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+      }
+    }
   }
 
   /** Continues with the rule of the first run, because another one would split keys. */

@@ -20,6 +20,7 @@ final class KeySampler {
   private static final int ENOUGH_RECORDS = 512;
   private static final int MAX_PARTITIONS = 64;
   private static final long MAX_BYTES = 16 << 20;
+  private static final long MAX_RANGE_BYTES = 1 << 20;
 
   /** The factor by which the distance from the log end grows with each step. */
   private static final int DISTANCE_FACTOR = 8;
@@ -103,10 +104,14 @@ final class KeySampler {
             .map(Cursor::new)
             .toList();
     try {
-      // In a busy topic, the first few partitions are enough.
-      int first = Math.min(ENOUGH_RECORDS / OFFSETS_PER_RANGE, cursors.size());
-      sampler.search(cursors.subList(0, first), reader);
-      sampler.search(cursors.subList(first, cursors.size()), reader);
+      // One partition is searched alone, so that large copies cannot use up the bytes at the log
+      // ends.
+      // In a busy topic, a few more are enough.
+      int one = Math.min(1, cursors.size());
+      int few = Math.min(ENOUGH_RECORDS / OFFSETS_PER_RANGE, cursors.size());
+      sampler.search(cursors.subList(0, one), reader);
+      sampler.search(cursors.subList(one, few), reader);
+      sampler.search(cursors.subList(few, cursors.size()), reader);
     } catch (CallFailedException e) {
       Failure failure = Failure.of(e);
       sampler.sample.setProblem(failure.message(), failure.reason());
@@ -123,6 +128,7 @@ final class KeySampler {
   }
 
   private void read(List<Cursor> cursors, Reader reader) {
+    long limit = Math.min(MAX_BYTES, bytes + cursors.size() * MAX_RANGE_BYTES);
     reader.read(
         cursors.stream().map(Cursor::range).toList(),
         chunk -> {
@@ -136,8 +142,12 @@ final class KeySampler {
               ownRecords++;
             }
           }
-          return bytes < MAX_BYTES;
+          return bytes < limit;
         });
+    if (bytes >= limit) {
+      // The ranges have few records because these are large, not because of gaps.
+      cursors.forEach(cursor -> cursor.stepLimit = cursor.end);
+    }
   }
 
   private static boolean isCopy(ReadRecord record) {

@@ -6,7 +6,6 @@ import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.connection.ReconnectingAdmin;
 import io.whence.model.ErrorReason;
-import io.whence.model.HeapShare;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.time.Duration;
@@ -32,9 +31,10 @@ final class GroupFetch {
   /** The heap of a committed offset in the admin client's result and in its {@link Group}. */
   static final long OFFSET_BYTES = 200;
 
-  /** Each batch takes four round trips, and its offsets are counted only once they have arrived. */
-  private static final int GROUPS_PER_REQUEST =
-      Math.max(100, HeapShare.CALLS.capacity(256 << 10, 500));
+  /** The first batch. Each takes four round trips, so they grow while the groups are small. */
+  private static final int GROUPS_PER_REQUEST = 100;
+
+  private static final int OFFSETS_PER_REQUEST = 20_000;
 
   /**
    * The maximum number of offsets to fetch, which bounds memory use. Whence's API also limits the
@@ -64,7 +64,8 @@ final class GroupFetch {
 
   /** Fetches the offsets. The {@code Uni} yields this instance once every group has a result. */
   Uni<GroupFetch> run(List<String> names) {
-    if (groups.values().stream().mapToLong(Group::offsetCount).sum() > MAX_OFFSETS) {
+    long offsets = groups.values().stream().mapToLong(Group::offsetCount).sum();
+    if (offsets > MAX_OFFSETS) {
       throw WhenceException.of(
           ErrorReason.LIMIT_EXCEEDED,
           "the groups have more than "
@@ -73,7 +74,9 @@ final class GroupFetch {
           "limit",
           MAX_OFFSETS);
     }
-    int count = Math.min(names.size(), GROUPS_PER_REQUEST);
+    long fitting =
+        Math.min(4L * groups.size(), (long) OFFSETS_PER_REQUEST * groups.size() / (offsets + 1));
+    int count = (int) Math.min(names.size(), Math.max(GROUPS_PER_REQUEST, fitting));
     Deadline deadline = Deadline.in(timeout);
     Uni<GroupFetch> firstBatch =
         fetch(

@@ -152,6 +152,10 @@ public final class LeaderMetadata extends Metadata {
     return outdated;
   }
 
+  public boolean tracks(String topic) {
+    return topics.contains(topic);
+  }
+
   @Override
   protected MetadataRequest.Builder newMetadataRequestBuilder() {
     onRequest.run();

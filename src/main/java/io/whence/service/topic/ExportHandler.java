@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -172,6 +173,8 @@ public final class ExportHandler {
     /** A reference count: one for the open stream, plus one while a read is in progress. */
     private final AtomicInteger references = new AtomicInteger(1);
 
+    private final AtomicBoolean closed = new AtomicBoolean();
+
     RunningExport(ExportResponses responses, Executor workers) {
       this.responses = responses;
       this.workers = workers;
@@ -192,7 +195,10 @@ public final class ExportHandler {
         return;
       }
       try {
-        Uni.createFrom().item(responses::next).subscribe().with(emitter::complete, emitter::fail);
+        Uni.createFrom()
+            .item(this::nextResponse)
+            .subscribe()
+            .with(emitter::complete, emitter::fail);
       } finally {
         release();
       }
@@ -217,8 +223,22 @@ public final class ExportHandler {
       }
     }
 
+    private ExportRecordsResponse nextResponse() {
+      ExportRecordsResponse response = responses.next();
+      if (!responses.hasNext()) {
+        close(); // The client's next export needs the permit and the connections.
+      }
+      return response;
+    }
+
     private void release() {
       if (references.decrementAndGet() == 0) {
+        close();
+      }
+    }
+
+    private void close() {
+      if (!closed.getAndSet(true)) {
         try {
           responses.close();
         } finally {

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,7 +61,7 @@ class KeyPlacementTest {
     logs.forEach(log -> log.addAll(Collections.nCopies(100_000, copy)));
 
     assertThat(choose().summary().orElseThrow()).contains("crc32", "all 30 keys");
-    assertThat(reads).isLessThanOrEqualTo(5);
+    assertThat(reads).isLessThanOrEqualTo(10);
   }
 
   @Test
@@ -80,6 +79,19 @@ class KeyPlacementTest {
     logs.forEach(log -> log.addAll(Collections.nCopies(10_000, null)));
 
     assertThat(choose().summary().orElseThrow()).contains("crc32", "all 30 keys");
+  }
+
+  @Test
+  void keysBeforeLargeCopies_areFoundWithinTheByteLimit() throws IOException {
+    produce(KeyPartitioner.crc32, 0, 300);
+    ReadRecord copy =
+        ReadRecord.newBuilder()
+            .setValue(ByteString.copyFrom(new byte[300_000]))
+            .addHeaders(RecordHeader.newBuilder().setKey("whence.origin"))
+            .build();
+    logs.forEach(log -> log.addAll(Collections.nCopies(100, copy)));
+
+    assertThat(choose().rule()).isEqualTo(KeyPartitioner.crc32);
   }
 
   @Test
@@ -184,15 +196,14 @@ class KeyPlacementTest {
     reads++;
     for (int i = 0; i < ranges.size(); i++) {
       ExportRange range = ranges.get(i);
-      ExportChunk.Builder chunk = ExportChunk.newBuilder().setRangeIndex(i);
-      logs
-          .get(range.getPartition())
-          .subList((int) range.getStartOffset(), (int) range.getEndOffset())
-          .stream()
-          .filter(Objects::nonNull)
-          .forEach(chunk::addRecords);
-      if (!onChunk.test(chunk.build())) {
-        return;
+      for (ReadRecord record :
+          logs.get(range.getPartition())
+              .subList((int) range.getStartOffset(), (int) range.getEndOffset())) {
+        if (record != null
+            && !onChunk.test(
+                ExportChunk.newBuilder().setRangeIndex(i).addRecords(record).build())) {
+          return;
+        }
       }
     }
   }

@@ -41,7 +41,7 @@ final class LeaderRequest {
   static final int MAX_FETCH_BYTES = 8 << 20;
 
   /** The fetched bytes that take a broker about as long as one entry of a request. */
-  private static final int ENTRY_WEIGHT = 2 << 10;
+  private static final int ENTRY_WEIGHT = 8 << 10;
 
   private final Node leader;
   private final String broker;

@@ -78,6 +78,10 @@ public final class RangeFetcher implements AutoCloseable {
   private long maxRecords = Long.MAX_VALUE;
   private boolean fetchedByName;
   private boolean receivedResponse;
+
+  /** Pages from tiered storage would make reused connections seem lost, and be fetched twice. */
+  private boolean hadSlowPage;
+
   private boolean returnedSlice;
 
   /** The time spent in {@link #poll} since the last slice, except under a quota. */
@@ -296,8 +300,9 @@ public final class RangeFetcher implements AutoCloseable {
     var partition =
         new org.apache.kafka.common.TopicPartition(
             range.partition().topic(), range.partition().partition());
-    return metadata.locate(partition, TopicIds.toKafka(range.topicId()))
-        instanceof LeaderMetadata.Leader;
+    return metadata.tracks(partition.topic())
+        && metadata.locate(partition, TopicIds.toKafka(range.topicId()))
+            instanceof LeaderMetadata.Leader;
   }
 
   private void sendRequests(BrokerClient client) {
@@ -379,6 +384,8 @@ public final class RangeFetcher implements AutoCloseable {
           cursors.forEach(cursor -> cursor.inFlight = false);
           if (response.hasResponse()) {
             receivedResponse = true;
+            hadSlowPage |=
+                maxRecords != Long.MAX_VALUE && response.requestLatencyMs() >= REUSE_CHECK_MS;
             handler.accept(response);
           } else {
             cursors.forEach(cursor -> retry(cursor, noResponse(broker, response)));
@@ -536,7 +543,7 @@ public final class RangeFetcher implements AutoCloseable {
     if (last == null) {
       return;
     }
-    boolean healthy = returnedSlice && failure == null && throttledUntilMs == 0;
+    boolean healthy = returnedSlice && failure == null && throttledUntilMs == 0 && !hadSlowPage;
     if (healthy && busyBrokers.isEmpty()) {
       connections.release(last.lease());
     } else {
