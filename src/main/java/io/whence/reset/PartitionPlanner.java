@@ -181,7 +181,7 @@ final class PartitionPlanner {
         start,
         outcome(target, start),
         log.bounds(),
-        new PlannedOffset(target.offset(), record),
+        PlannedOffset.of(reads.source().kind(), target.offset(), record),
         effect,
         target.reason(),
         warnings,

@@ -3,8 +3,6 @@ package io.whence.reset;
 import io.whence.commit.format.BytesReader;
 import io.whence.commit.format.BytesWriter;
 import io.whence.commit.format.CommitCodec;
-import io.whence.model.RecordStamp;
-import io.whence.model.TimestampType;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,9 +79,7 @@ public record StoredPlan(ResetPlan plan, Optional<List<AppliedReset>> applied) {
   }
 
   private static PlannedOffset readTarget(BytesReader in) {
-    long offset = in.readLong();
-    return new PlannedOffset(
-        offset, new RecordStamp(offset, -1, TimestampType.CREATE_TIME, in.readInt()));
+    return new PlannedOffset(in.readLong(), null, in.readInt());
   }
 
   private static void writeApplied(AppliedReset reset, BytesWriter out) {
