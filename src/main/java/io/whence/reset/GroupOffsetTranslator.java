@@ -24,7 +24,9 @@ import io.whence.resolve.LogView;
 import io.whence.source.LogSource;
 import io.whence.source.SourceKind;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -37,8 +39,9 @@ import java.util.function.UnaryOperator;
  * the smallest timestamp of all unread records, not the timestamp of the next record.
  *
  * <p>Invariant: no unread record precedes the translated offset. If this cannot be proven, the
- * result is marked as a fallback: a best-effort offset that the client must accept explicitly.
- * Immutable.
+ * result is marked as a fallback: a best-effort offset that the client must accept explicitly. A
+ * mirror that lacks unread records causes only warnings, because some gaps are harmless. Not
+ * thread-safe.
  */
 final class GroupOffsetTranslator {
 
@@ -48,6 +51,7 @@ final class GroupOffsetTranslator {
   private final UnaryOperator<TopicPartition> toOriginPartition;
   private final IsolationLevel isolation;
   private final Function<TopicPartition, PartitionAccess> originLogs;
+  private final Map<TopicPartition, MirrorComparison> comparisons = new HashMap<>();
 
   private GroupOffsetTranslator(
       ResetRequest request,
@@ -120,7 +124,15 @@ final class GroupOffsetTranslator {
         ? TargetOffset.none(
             describeGroup() + " has no committed offset for this topic",
             "offset " + offset + " of " + describeGroup() + " predates the recreation of the topic")
-        : translate(offset, originLog, originPartition.view(isolation), mirrorLog);
+        : translate(mirror, offset, originLog, originPartition.view(isolation), mirrorLog);
+  }
+
+  /** Adds the warnings of a {@link MirrorComparison} to the plan of a translated partition. */
+  PlannedReset withGapWarnings(PlannedReset plan, PartitionAccess mirror) {
+    MirrorComparison comparison = comparisons.get(plan.partition());
+    return comparison == null || plan.target() == null
+        ? plan
+        : plan.withWarnings(comparison.warnings(mirror.view()));
   }
 
   /**
@@ -206,7 +218,11 @@ final class GroupOffsetTranslator {
   }
 
   private TargetOffset translate(
-      long offset, LogView originLog, LogView visibleLog, LogView mirrorLog) {
+      TopicPartition mirror,
+      long offset,
+      LogView originLog,
+      LogView visibleLog,
+      LogView mirrorLog) {
     Optional<OffsetRange> missingRange =
         originLog.snapshot().flatMap(snapshot -> missingPrefix(offset, snapshot));
     if (missingRange.isPresent()) {
@@ -227,16 +243,13 @@ final class GroupOffsetTranslator {
               + describeGroup()
               + " has not read have no timestamp");
     }
-    String unreadDescription =
-        unread.recordCount() + " records that " + describeGroup() + " has not read";
+    if (unread.recordCount() > 0) {
+      comparisons.put(mirror, new MirrorComparison(offset, unread, originLog, visibleLog));
+    }
     TargetOffset target =
         unread.recordCount() == 0
             ? translateCaughtUp(originLog, mirrorLog)
-            : offsetForTimestamp(
-                unread.minTimestampMs(),
-                "the oldest of the " + unreadDescription,
-                false,
-                mirrorLog);
+            : translateUnread(unread, mirrorLog);
     if (offset < bounds.logStartOffset()) {
       return asFallback(
           target, "offset " + offset + " is below the original log start: records were deleted");
@@ -258,6 +271,13 @@ final class GroupOffsetTranslator {
         .merge(
             uncommittedLog.summarizeTimestamps(
                 Math.max(offset, end), uncommittedLog.bounds().endOffset()));
+  }
+
+  private TargetOffset translateUnread(RecordTimes unread, LogView mirrorLog) {
+    String description =
+        "the oldest of the %s records that %s has not read"
+            .formatted(unread.recordCount(), describeGroup());
+    return offsetForTimestamp(unread.minTimestampMs(), description, false, mirrorLog);
   }
 
   /**
@@ -325,7 +345,10 @@ final class GroupOffsetTranslator {
   }
 
   private static TargetOffset asFallback(TargetOffset target, String problem) {
-    return TargetOffset.fallback(
-        target.offset(), problem + "; falls back to " + target.offset() + ": " + target.reason());
+    return new TargetOffset(
+        TargetOffset.Kind.FALLBACK,
+        target.offset(),
+        problem + "; falls back to " + target.offset() + ": " + target.reason(),
+        target.warnings());
   }
 }

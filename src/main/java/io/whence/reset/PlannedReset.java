@@ -6,6 +6,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,11 @@ public record PlannedReset(
   static PlannedReset failed(PreResetState start, WhenceException error) {
     return new PlannedReset(
         start, PlanOutcome.FAILED, null, null, null, error.getMessage(), List.of(), error);
+  }
+
+  PlannedReset withWarnings(List<String> added) {
+    List<String> all = Stream.concat(warnings.stream(), added.stream()).toList();
+    return new PlannedReset(start, outcome, bounds, target, effect, reason, all, error);
   }
 
   public TopicPartition partition() {

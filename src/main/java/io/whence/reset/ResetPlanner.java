@@ -130,6 +130,15 @@ public final class ResetPlanner {
             request.partitions(),
             FreshnessRule.<TopicPartition, PlannedReset>never(),
             (partition, log) -> planner.plan(partition, exceptionHandler))
+        // Mirrors are compared last, with the scan budget that the required lookups have left.
+        .chain(
+            plans ->
+                translator == null
+                    ? Uni.createFrom().item(plans)
+                    : lookups.run(
+                        request.partitions(),
+                        FreshnessRule.<TopicPartition, PlannedReset>never(),
+                        (partition, log) -> translator.withGapWarnings(plans.of(partition), log)))
         .map(plans -> request.partitions().stream().map(plans::of).toList());
   }
 }
