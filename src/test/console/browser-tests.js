@@ -192,6 +192,7 @@ export async function browserTests(t, server, browser) {
     const planning = page.waitForRequest((request) => /READ_COMMITTED/.test(request.postData() ?? ''));
     await page.getByLabel('Isolation level').selectOption('Read committed');
     await planning;
+    await sees('the reset may have no effect');
     await click('Apply…');
     assert.match(await page.getByRole('dialog').innerText(), /read committed.*Undo cannot remove/s);
     await click('Cancel');

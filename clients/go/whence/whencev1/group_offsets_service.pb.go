@@ -4062,8 +4062,8 @@ type PlanResetResponse struct {
 	// its last member leaves, and a reset does not restart it.
 	MayExpireEarly bool `protobuf:"varint,11,opt,name=may_expire_early,json=mayExpireEarly,proto3" json:"may_expire_early,omitempty"`
 	// Human-readable warnings about the whole group. They cover the three fields above, a failure to
-	// read the members, partitions that the plan omits, and commit guarantees that the source is
-	// known to lack.
+	// read the members, a job that may ignore the reset, partitions that the plan omits, and commit
+	// guarantees that the source is known to lack.
 	Warnings []string `protobuf:"bytes,12,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// Set by an event-time source: the field that each topic's times come from, such as
 	// "value:/source/ts_ms". Empty if the times are record timestamps.
@@ -4222,7 +4222,8 @@ type PlannedReset struct {
 	Bounds *LogBounds `protobuf:"bytes,10,opt,name=bounds,proto3" json:"bounds,omitempty"`
 	// A human-readable explanation of the planned offset.
 	Reason string `protobuf:"bytes,11,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Human-readable warnings to review before applying the plan.
+	// Human-readable warnings to review before applying the plan, such as unread records that a
+	// mirror lacks.
 	Warnings []string `protobuf:"bytes,12,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// The error. Set only for FAILED.
 	Error         *PartitionError `protobuf:"bytes,13,opt,name=error,proto3" json:"error,omitempty"`

@@ -45,7 +45,10 @@ final class PlanRejections {
     return switch (failure.reason()) {
       case CONFLICT, FENCED, REGRESSION ->
           outdated(
-              state, planned, describeCommitChange(planned.offsetBefore(), result.offsetBefore()));
+              state,
+              planned,
+              describeCommitChange(planned.offsetBefore(), result.offsetBefore())
+                  + ", so the group is running or another client changed its offsets");
       case STALE_TOPIC, UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
           outdated(state, planned, "the topic was deleted or recreated");
       case OFFSET_OUT_OF_RANGE ->

@@ -251,7 +251,8 @@ public record Failure(
           "Run 'whence topics' to list the sources, and select one with --source.";
       case "UNKNOWN_GROUP" -> "Run 'whence groups' to list the consumer groups.";
       case "UNKNOWN_PLAN" -> "Nothing was changed. Run the reset again and review the new plan.";
-      case "PLAN_OUTDATED" -> "Run the reset again and review the new plan.";
+      case "PLAN_OUTDATED" ->
+          "If the group is running, stop it first. Then repeat the reset and review the new plan.";
       case "FALLBACK_NOT_ACCEPTED" ->
           "Nothing was changed. Add --accept-fallbacks, --leave-out-fallbacks or"
               + " --accept-fallback TOPIC:PARTITION.";

@@ -2,6 +2,7 @@ package io.whence.commit.kafka;
 
 import io.whence.commit.Membership;
 import io.whence.commit.Membership.Member;
+import io.whence.commit.StopAdvice;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.ReconnectingAdmin;
 import io.whence.model.Cancellation;
@@ -77,7 +78,7 @@ final class GroupMembers {
             + group
             + "' has active members that would overwrite the new offsets; stop them first: "
             + summary
-            + Membership.staticMemberAdvice(members),
+            + StopAdvice.of(members),
         "group",
         group,
         "members",

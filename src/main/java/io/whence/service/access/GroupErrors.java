@@ -5,6 +5,7 @@ import io.whence.auth.Resource;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitResult;
 import io.whence.commit.PartialDeletion;
+import io.whence.commit.StopAdvice;
 import io.whence.model.ErrorReason;
 import io.whence.model.Failures;
 import io.whence.model.WhenceException;
@@ -36,7 +37,10 @@ record GroupErrors(String source, CallAccess access) {
         ? PartialDeletion.annotate(
             WhenceException.of(
                 failure.reason(),
-                "group '" + group + "' has active members; stop them first",
+                "group '"
+                    + group
+                    + "' has active members; stop them first"
+                    + StopAdvice.of(List.of()),
                 "group",
                 group,
                 "members",

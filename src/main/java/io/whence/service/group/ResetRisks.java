@@ -6,6 +6,7 @@ import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.Membership;
+import io.whence.commit.StopAdvice;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.reset.ResetRequest;
@@ -15,15 +16,23 @@ import io.whence.source.LogSource;
 import io.whence.v1.PlanResetResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
  * Produces the warnings for a plan to reset a consumer group's offsets. There is a warning if the
- * group has active members, if the group does not exist (its name may be misspelled), if the new
- * offsets may expire early, or if the plan omits some partitions.
+ * group has active members, if the group does not exist (its name may be misspelled), if it may
+ * belong to a job that never joins it, if the new offsets may expire early, or if the plan omits
+ * some partitions.
  */
 final class ResetRisks {
+  private static final String MAY_HAVE_NO_EFFECT =
+      "the reset may have no effect: no consumer has joined this group, and Kafka cannot show"
+          + " whether a job that assigns its own partitions is running. Stop such a job first."
+          + " Flink and Spark keep their own offsets, and ignore a reset when they restore a"
+          + " checkpoint or savepoint";
+
   private ResetRisks() {}
 
   /**
@@ -104,9 +113,9 @@ final class ResetRisks {
 
   static PlanResetResponse.Builder membershipWarnings(Group group, DescribedGroups described) {
     PlanResetResponse.Builder plan = PlanResetResponse.newBuilder();
-    Membership membership;
+    Optional<Membership> fromKafka;
     try {
-      membership = described.membership(group.name()).orElseGet(() -> membershipFromOffsets(group));
+      fromKafka = described.membership(group.name());
     } catch (WhenceException e) {
       // A group with a custom protocol can still commit offsets, and can be reset once it stops.
       if (e.metadata().containsKey("protocol_type") && group.isEmpty()) {
@@ -114,13 +123,14 @@ final class ResetRisks {
       }
       return plan.addWarnings("could not check the group's members and state: " + e.getMessage());
     }
+    Membership membership = fromKafka.orElseGet(() -> membershipFromOffsets(group));
     membership.rejectShareGroup(group.name());
     if (!membership.members().isEmpty()) {
       plan.addAllMembers(MembershipProtos.members(membership))
           .addWarnings(
               "the group has active members; stop them before applying the plan: "
                   + Membership.summary(membership.members())
-                  + Membership.staticMemberAdvice(membership.members()));
+                  + StopAdvice.of(membership.members()));
     } else if (membership.state() == Membership.State.DEAD && group.isEmpty()) {
       plan.setCreatesGroup(true).addWarnings("the group does not exist; this reset creates it");
     } else if (membership.kind() == GroupKind.CLASSIC) {
@@ -129,6 +139,11 @@ final class ResetRisks {
               "start the consumers soon: offsets expire once the group has been empty for"
                   + " offsets.retention.minutes (7 days by default), and a reset does not restart"
                   + " that timer");
+    }
+    if (fromKafka.isPresent()
+        && membership.kind() == GroupKind.SIMPLE
+        && membership.members().isEmpty()) {
+      plan.addWarnings(MAY_HAVE_NO_EFFECT);
     }
     return plan;
   }

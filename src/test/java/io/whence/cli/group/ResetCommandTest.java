@@ -245,7 +245,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void outdatedPlan_exits2AndSuggestsPlanningAgain() {
+  void outdatedPlan_exits2AndSuggestsStoppingTheGroup() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.fail(
         FakeServer.failure(
@@ -253,7 +253,8 @@ class ResetCommandTest extends CommandFixture {
 
     assertThat(run("reset", "billing", "--to-earliest", "--apply")).isEqualTo(2);
     assertThat(err.toString())
-        .contains("orders 0 was 50, is 51", "PLAN_OUTDATED", "Run the reset again");
+        .contains(
+            "orders 0 was 50, is 51", "PLAN_OUTDATED", "stop it first", "review the new plan");
   }
 
   @Test

@@ -67,7 +67,17 @@ class MembershipReportsTest {
 
     assertThat(plan.getCreatesGroup()).isEqualTo(creates);
     assertThat(plan.getMayExpireEarly()).isEqualTo(expires);
-    assertThat(plan.getWarningsCount()).isEqualTo(creates || expires ? 1 : 0);
+    int neverJoined = kind == GroupKind.SIMPLE ? 1 : 0;
+    assertThat(plan.getWarningsList())
+        .hasSize((creates || expires ? 1 : 0) + neverJoined)
+        .filteredOn(warning -> warning.contains("may have no effect"))
+        .hasSize(neverJoined);
+  }
+
+  @Test
+  void resetPlan_groupOutsideKafka_doesNotWarnAboutJobs() {
+    assertThat(ResetRisks.membershipWarnings(GROUP, name -> Optional.empty()).getWarningsList())
+        .containsExactly("the group does not exist; this reset creates it");
   }
 
   @ParameterizedTest
