@@ -39,6 +39,10 @@ final class OffsetsCsvReader {
       Pattern.compile(
           "WARN: No action will be performed .*|Consumer group '.*' has no active members\\.|SLF4J.{0,3}: .*");
 
+  /** The start of a JSON document, which a Spark checkpoint precedes with a version line. */
+  private static final Pattern JSON_START =
+      Pattern.compile("\\s*+(v\\d+\\s++)?(\\[\\s*+)?\\{\\s*+[\"}]");
+
   private final String file;
   private final Consumer<String> warnings;
   private final List<Row> rows = new ArrayList<>();
@@ -59,6 +63,22 @@ final class OffsetsCsvReader {
   }
 
   OffsetsCsv read(String text) {
+    try {
+      return parse(text);
+    } catch (BadInputException e) {
+      // Checked only after a failure, because a title or a group ID may start like JSON.
+      if (!JSON_START.matcher(text).lookingAt()) {
+        throw e;
+      }
+      throw new BadInputException(
+          "--from-file",
+          file
+              + " is not CSV, but JSON or a Spark checkpoint; convert it to topic,partition,offset"
+              + " lines, as docs/guides/rewind-a-group.md shows");
+    }
+  }
+
+  private OffsetsCsv parse(String text) {
     text.lines().forEach(line -> accept(new CsvLine(file, ++lineNumber, line)));
     throwIfTitleLinesPending();
     if (layout == null || rows.isEmpty()) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ResetFromFileTest extends CommandFixture {
   @TempDir private Path directory;
@@ -52,6 +53,20 @@ class ResetFromFileTest extends CommandFixture {
   void noGroupInFileOrArguments_exits2() throws IOException {
     assertThat(run("reset", "--from-file", file("orders,0,42\n"))).isEqualTo(2);
     assertThat(err.toString()).contains("has no group column");
+    assertThat(server.requests(Object.class)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "v1\n{\"batchWatermarkMs\":0,\"batchTimestampMs\":1,\"conf\":{}}\n{\"orders\":{\"0\":6,\"1\":7}}",
+        "{\"offsets\":[{\"partition\":{\"kafka_partition\":0,\"kafka_topic\":\"orders\"},\"offset\":{\"kafka_offset\":6}}]}",
+        "{\"startingOffsets\":{\"orders\":{\"0\":60,\"1\":60,\"2\":40}}}\n",
+        "[\n  {\n    \"topic\": \"orders\",\n    \"partition\": 0,\n    \"offset\": 6\n  }\n]"
+      })
+  void jsonFile_isRejectedAsNotCsv(String text) throws IOException {
+    assertThat(run("reset", "billing", "--from-file", file(text))).isEqualTo(2);
+    assertThat(err.toString()).contains("is not CSV", "topic,partition,offset");
     assertThat(server.requests(Object.class)).isEmpty();
   }
 
