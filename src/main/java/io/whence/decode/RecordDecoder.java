@@ -92,7 +92,7 @@ public final class RecordDecoder {
   }
 
   /** Returns a decoder that also accepts payloads which JSON can represent only in part. */
-  RecordDecoder allowingLoss() {
+  public RecordDecoder allowingLoss() {
     return new RecordDecoder(schemas, apicurioIds, valueSchema, tagUnions, true);
   }
 

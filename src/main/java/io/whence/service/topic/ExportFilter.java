@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the records that match the filters of an ExportRecords request. It decodes a key or value
- * only after the cheaper filters have matched. Not thread-safe.
+ * only after the cheaper filters have matched. A payload that JSON can represent only in part is
+ * returned undecoded, but the filters still see that JSON. Not thread-safe.
  */
 final class ExportFilter {
   private static final int MAX_SUBSTRING_BYTES = 1024;
@@ -38,6 +39,7 @@ final class ExportFilter {
 
   private final ExportRecordsRequest request;
   private final RecordMapper mapper;
+  private final RecordMapper lossyMapper;
   private final EventTimes eventTimes;
   private final byte[] key;
   private final boolean isTextKey;
@@ -55,6 +57,7 @@ final class ExportFilter {
   ExportFilter(ExportRecordsRequest request, RecordMapper mapper, EventTimes eventTimes) {
     this.request = request;
     this.mapper = mapper;
+    lossyMapper = mapper.allowingLoss();
     this.eventTimes = eventTimes;
     key = request.getKey().toByteArray();
     isTextKey = key.length > 0 && key[0] != 0 && request.getKey().isValidUtf8();
@@ -147,16 +150,11 @@ final class ExportFilter {
       return null;
     }
     Optional<Decoded> decodedKey = mapper.key(range.getTopic(), record);
-    if (request.hasKey() && !Arrays.equals(record.key(), key) && !matchesDecodedKey(decodedKey)) {
-      countIfUndecodable(decodedKey);
-      if (isTextKey) {
-        countIfFramed(record, true);
-      }
+    if (!matchesKey(range.getTopic(), record, decodedKey)) {
       return null;
     }
     Optional<Decoded> decodedValue = mapper.value(range.getTopic(), record);
-    if (!matchesValue(record, decodedValue)) {
-      countIfUndecodable(decodedValue);
+    if (!matchesValue(range.getTopic(), record, decodedValue)) {
       return null;
     }
     if (problem != null && withoutEventTimeCount++ == 0) {
@@ -170,13 +168,41 @@ final class ExportFilter {
         .formatted(range.getTopic(), range.getPartition(), record.stamp().offset());
   }
 
-  private boolean matchesValue(StoredRecord record, Optional<Decoded> decoded) {
-    byte[] text = decoded.map(Decoded::json).orElse(record.value());
-    if (request.hasContains() && (text == null || !textSearch.isIn(text))) {
-      countIfFramed(record, false);
-      return false;
+  private boolean matchesKey(String topic, StoredRecord record, Optional<Decoded> exact) {
+    if (!request.hasKey() || Arrays.equals(record.key(), key)) {
+      return true;
     }
-    return fields.isEmpty() || (text != null && hasFields(text, decoded));
+    Optional<Decoded> decoded = isUndecodable(exact) ? lossyMapper.key(topic, record) : exact;
+    if (matchesDecodedKey(decoded)) {
+      return true;
+    }
+    countIfUndecodable(decoded);
+    if (isTextKey) {
+      countIfFramed(record, true);
+    }
+    return false;
+  }
+
+  private boolean matchesValue(String topic, StoredRecord record, Optional<Decoded> exact) {
+    if (!request.hasContains() && fields.isEmpty()) {
+      return true;
+    }
+    Optional<Decoded> decoded = isUndecodable(exact) ? lossyMapper.value(topic, record) : exact;
+    byte[] text = decoded.map(Decoded::json).orElse(record.value());
+    // A value that is returned as bytes can also be found by those bytes.
+    if (request.hasContains()
+        && !contains(text)
+        && !(isUndecodable(exact) && contains(record.value()))) {
+      countIfFramed(record, false);
+    } else if (fields.isEmpty() || (text != null && hasFields(text, decoded))) {
+      return true;
+    }
+    countIfUndecodable(decoded);
+    return false;
+  }
+
+  private boolean contains(byte @Nullable [] text) {
+    return text != null && textSearch.isIn(text);
   }
 
   private boolean hasFields(byte[] value, Optional<Decoded> decoded) {
@@ -205,9 +231,13 @@ final class ExportFilter {
   }
 
   private void countIfUndecodable(Optional<Decoded> decoded) {
-    if (decoded.isPresent() && decoded.get().json() == null) {
+    if (isUndecodable(decoded)) {
       undecodableOmittedCount++;
     }
+  }
+
+  private static boolean isUndecodable(Optional<Decoded> decoded) {
+    return decoded.isPresent() && decoded.get().json() == null;
   }
 
   private boolean isInWindow(long timestampMs) {

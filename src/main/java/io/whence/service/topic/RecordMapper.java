@@ -68,6 +68,11 @@ final class RecordMapper {
         source.name());
   }
 
+  /** Returns a mapper that also decodes payloads which JSON can represent only in part. */
+  RecordMapper allowingLoss() {
+    return decoder == null ? this : new RecordMapper(decoder.allowingLoss(), keepRawKeys);
+  }
+
   boolean decodes() {
     return decoder != null;
   }

@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -188,6 +189,41 @@ class DecodeIT {
 
     assertThat(run("export timed --event-time value:/t,unit=s --schema " + schema).out())
         .contains("\"eventTimestamp\":42000");
+  }
+
+  @Test
+  void payloadsThatJsonWouldChange_matchEveryFilterAndKeepTheirBytes() {
+    writeLossyRecords();
+    String export = "export lossy --decode";
+    List<String> all = run(export).lines();
+
+    assertThat(all.subList(1, 5))
+        .allMatch(line -> line.contains("valueError") && line.contains("\"value\":{\"base64\""));
+    for (String filter : List.of(" --where /id=42", " --contains \"id\":42")) {
+      CliRun filtered = run(export + filter);
+      assertThat(filtered.lines()).isEqualTo(all.subList(0, 4));
+    }
+    assertThat(run(export + " --key {\"id\":42,\"extra\":null}").offsets()).containsExactly(1L);
+    // The byte that encodes 42 is an asterisk, which the JSON does not have.
+    assertThat(run(export + " --contains *").offsets()).containsExactly(1L, 2L, 3L);
+  }
+
+  /** Writes ID 42 alone, with an unset Value, with NaN and with Latin-1, and then a lossy ID 7. */
+  private static void writeLossyRecords() {
+    String schema =
+        """
+        syntax = "proto2";
+        import "google/protobuf/struct.proto";
+        message M {
+          optional int32 id = 1; optional google.protobuf.Value extra = 2; optional string name = 3;
+        }""";
+    registry.register("/schemas/ids/1000", FakeRegistry.schema("PROTOBUF", schema));
+    cluster.create("lossy", 1, Map.of());
+    cluster.send(
+        Stream.of("082a", "082a1200", "082a120911000000000000f87f", "082a1a01e9", "08071200")
+            .map(payload -> HexFormat.of().parseHex("00000003e800" + payload))
+            .map(bytes -> record("lossy", bytes, bytes))
+            .toList());
   }
 
   @Test
