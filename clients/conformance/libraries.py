@@ -51,6 +51,16 @@ def commands(language: str, program: str) -> list[list[str]]:
     }[language]
 
 
+def changed_frozen_files() -> list[str]:
+    """Returns a problem for each scenario file of a release that differs from what was released."""
+    return [
+        f"{name} must stay as in {manifest.stem}; fix the library, or put a new scenario in a new file"
+        for manifest in sorted((ROOT / "clients/conformance/frozen").iterdir())
+        for digest, name in map(str.split, manifest.read_text(encoding="utf-8").splitlines())
+        if hashlib.sha256((ROOT / name).read_bytes()).hexdigest() != digest
+    ]
+
+
 def install(language: str) -> list[str]:
     """Returns the problems. An installation that is newer than all its sources is reused."""
     library, project = ROOT / "clients" / language, PROJECTS / language

@@ -55,6 +55,7 @@ func (c *Client) StartOffsets(ctx context.Context, topics []string, at time.Time
 		if result.Error != nil {
 			return nil, &LookupError{result.Topic, result.Error}
 		}
+		seenCounts.record(result.Topic, int32(len(result.Answers)))
 		for _, answer := range result.Answers {
 			partition := TopicPartition{result.Topic, answer.Partition}
 			offset, err := startOffset(partition, answer)
@@ -95,7 +96,8 @@ type Session interface {
 
 // SeekOnce moves each partition to its start offset when it is first assigned, and commits that offset, so that a
 // rebalance before the first record does not lose it. Consumers in one process share one SeekOnce. A partition that
-// was added after the lookup starts at offset 0, unless the group has an offset for it.
+// was added after the lookup starts at offset 0, unless the group has an offset for it. A partition that the program
+// removed from the start offsets is not moved.
 //
 // It needs an eager rebalance strategy, which is Sarama's default, because a cooperative one calls Setup only once.
 // Sarama does not report a failed commit, so a rebalance at that moment can undo a move backward.
@@ -106,11 +108,16 @@ type SeekOnce struct {
 	mutex        sync.Mutex
 	offsets      map[TopicPartition]int64
 	moved        map[TopicPartition]bool
+	counts       map[string]int32
 }
 
 // NewSeekOnce returns a hook whose Apply method belongs in the Setup of a Sarama ConsumerGroupHandler.
 func NewSeekOnce(offsets StartOffsets) *SeekOnce {
-	return &SeekOnce{offsets: offsets.Offsets(), moved: map[TopicPartition]bool{}}
+	counts := map[string]int32{}
+	for partition := range offsets {
+		counts[partition.Topic] = max(counts[partition.Topic], seenCounts.including(partition))
+	}
+	return &SeekOnce{offsets: offsets.Offsets(), moved: map[TopicPartition]bool{}, counts: counts}
 }
 
 // Apply moves the session's partitions that have not been assigned before.
@@ -118,12 +125,6 @@ func (s *SeekOnce) Apply(session Session) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	for topic, partitions := range session.Claims() {
-		last := int32(-1)
-		for known := range s.offsets {
-			if known.Topic == topic {
-				last = max(last, known.Partition)
-			}
-		}
 		for _, partition := range partitions {
 			key := TopicPartition{topic, partition}
 			if offset, ok := s.offsets[key]; ok {
@@ -133,7 +134,7 @@ func (s *SeekOnce) Apply(session Session) {
 					session.ResetOffset(topic, partition, offset, "")
 				}
 				s.moved[key] = true
-			} else if last >= 0 && partition > last {
+			} else if count, ok := s.counts[topic]; ok && partition >= count {
 				session.MarkOffset(topic, partition, 0, "")
 			}
 		}

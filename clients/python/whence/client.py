@@ -10,7 +10,7 @@ from typing import Any, TypeVar, cast
 
 import grpc
 
-from whence import retry
+from whence import _partition_counts, retry
 from whence.connection import Target
 from whence.errors import CallFailed, CommitFailed, Failure
 from whence.records import Records
@@ -122,6 +122,9 @@ class Client:
         if any(each.partition_list_age_ms > _MAX_PARTITION_LIST_AGE_MS or _may_be_new(each) for each in results):
             request.max_staleness_ms = _MAX_PARTITION_LIST_AGE_MS
             results = self._call(self.resolver.ResolveTimestamp, request).results
+        for result in results:
+            if result.answers:
+                _partition_counts.record(result.topic, len(result.answers))
         return {
             TopicPartition(result.topic, answer.partition): StartOffset(
                 _start_offset(result.topic, answer), _time(answer.record, "timestamp_ms"), Marks._of(answer)

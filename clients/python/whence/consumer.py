@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from whence import _partition_counts
 from whence.results import StartOffset, TopicPartition
 
 if TYPE_CHECKING:
@@ -17,12 +18,15 @@ class SeekOnce:
     moves only if the group has not committed beyond its start offset.
 
     A partition that was added after the lookup starts at its beginning, unless the group has an offset for it.
+    A partition that the program removed from the start offsets is not moved.
     """
 
     def __init__(self, offsets: Mapping[TopicPartition, StartOffset], *, keep_progress: bool = False) -> None:
         self._pending = {partition: start.offset for partition, start in offsets.items()}
         self._keep_progress = keep_progress
-        self._last_partitions = dict(sorted(self._pending))
+        self._last_partitions = {
+            topic: _partition_counts.including(topic, partition) - 1 for topic, partition in sorted(self._pending)
+        }
         self._committed_at_seek: dict[TopicPartition, int] = {}
 
     def __call__(

@@ -44,16 +44,22 @@ public final class TopicChanges {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
             plain.send(record(topic, 0, 0)).get();
           }
-          case "grow" -> {
-            admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
-            plain.send(record(topic, 1, 0)).get();
-          }
+          case "grow" -> grow(admin, plain, topic);
           case "transact" -> transact(plain, transactional, topic);
           default -> throw new IllegalArgumentException(command);
         }
         System.out.println("result done");
       }
     }
+  }
+
+  /** Adds a partition with one record. */
+  private static void grow(Admin admin, Producer<byte[], byte[]> plain, String topic)
+      throws Exception {
+    int count =
+        admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().size();
+    admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(count + 1))).all().get();
+    plain.send(record(topic, count, 0)).get();
   }
 
   /** Writes one record a second: plain, aborted, plain, in an open transaction, and plain. */

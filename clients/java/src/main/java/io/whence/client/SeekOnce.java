@@ -16,13 +16,13 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
  * Moves each partition of a subscribed consumer to its start offset when it is first assigned. It
  * commits that offset, so that a rebalance before the first record does not lose it. Consumers in
  * one process share one instance. A partition that was added after the lookup starts at its
- * beginning, unless the group has an offset for it. Only this class needs kafka-clients.
- * Thread-safe.
+ * beginning, unless the group has an offset for it. A partition that the program removed from the
+ * start offsets is not moved. Only this class needs kafka-clients. Thread-safe.
  */
 public final class SeekOnce {
   private final Map<TopicPartition, Long> pending = new ConcurrentHashMap<>();
   private final Map<TopicPartition, Long> committedAtSeek = new ConcurrentHashMap<>();
-  private final Map<String, Integer> lastPartitions = new HashMap<>();
+  private final Map<String, Integer> partitionCounts = new HashMap<>();
   private final boolean keepProgress;
 
   private SeekOnce(StartOffsets start, boolean keepProgress) {
@@ -30,7 +30,10 @@ public final class SeekOnce {
         .offsets()
         .forEach(
             (id, offset) -> pending.put(new TopicPartition(id.topic(), id.partition()), offset));
-    pending.keySet().forEach(id -> lastPartitions.merge(id.topic(), id.partition(), Math::max));
+    for (TopicPartition id : pending.keySet()) {
+      partitionCounts.merge(
+          id.topic(), PartitionCounts.including(id.topic(), id.partition()), Math::max);
+    }
     this.keepProgress = keepProgress;
   }
 
@@ -93,7 +96,7 @@ public final class SeekOnce {
 
   private void seekAddedPartitions(Consumer<?, ?> consumer, Collection<TopicPartition> assigned) {
     for (TopicPartition each : assigned) {
-      if (each.partition() > lastPartitions.getOrDefault(each.topic(), Integer.MAX_VALUE)
+      if (each.partition() >= partitionCounts.getOrDefault(each.topic(), Integer.MAX_VALUE)
           && consumer.committed(Set.of(each)).get(each) == null) {
         consumer.seekToBeginning(Set.of(each));
       }

@@ -27,6 +27,7 @@ public record StartOffsets(Map<PartitionId, Start> partitions) {
     Map<PartitionId, Start> partitions = new LinkedHashMap<>();
     for (var result : response.getResultsList()) {
       Fields.check(result.getTopic(), result.hasError(), result.getError());
+      PartitionCounts.record(result.getTopic(), result.getAnswersCount());
       for (TimestampAnswer answer : result.getAnswersList()) {
         partitions.put(
             new PartitionId(result.getTopic(), answer.getPartition()),
