@@ -7,19 +7,26 @@ import io.whence.decode.FakeRegistry;
 import io.whence.testkit.CertificateAuthority;
 import io.whence.testkit.GoProgram;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.OidcIssuer;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,6 +117,50 @@ class GuidesIT {
   }
 
   @Test
+  void sparkAndFlinkRecipes_stopAtAnOpenTransactionAndAcceptDotsAndHyphens() throws Exception {
+    String topic = "order-events.v1";
+    String script =
+        steps("replay-a-window.md").stream()
+            .map(GuideStep::script)
+            .filter(step -> step.contains("window.json"))
+            .collect(Collectors.joining())
+            .replace("orders", topic);
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers",
+            prod.bootstrapServers(),
+            "transactional.id",
+            topic,
+            "transaction.timeout.ms",
+            600_000);
+    try (Admin admin = prod.admin();
+        var producer =
+            KafkaProducers.create(settings, new StringSerializer(), new StringSerializer())) {
+      KafkaTopics.create(admin, topic, 1);
+      var record =
+          new ProducerRecord<>(
+              topic, 0, Instant.parse("2024-03-09T02:01:00Z").toEpochMilli(), "", "");
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(record).get();
+      producer.commitTransaction();
+      producer.beginTransaction();
+      producer.send(record).get();
+
+      run(
+          directory,
+          List.of(new GuideStep("exit 1", script, "…an open transaction may hold back…")));
+      assertThat(directory.resolve("window.json")).doesNotExist();
+
+      producer.commitTransaction();
+      run(
+          directory,
+          List.of(
+              new GuideStep("eventually", script, "partition:0,offset:0\npartition:0,offset:3")));
+    }
+  }
+
+  @Test
   void deadLetterReplayGuide_commandsProduceTheDocumentedOutput() throws Exception {
     ExampleData.createDeadLetters(prod);
     ExampleData.createAvroDeadLetter(prod, registry);
@@ -138,10 +189,30 @@ class GuidesIT {
           .pollInSameThread()
           .atMost(Duration.ofMinutes(1))
           .until(() -> !member.poll(Duration.ofMillis(100)).isEmpty());
+      writeJsonOffsets();
       run(directory, steps("rewind-a-group.md"));
+    }
+
+    for (String converted : List.of("window.csv", "checkpoint.csv", "connect.csv")) {
+      assertThat(directory.resolve(converted))
+          .hasContent("order-events.v1,0,6\norder-events.v1,1,7");
     }
     assertThat(ExampleData.committed(prod, "billing")).isEqualTo(BILLING);
     assertThat(ExampleData.committed(prod, "shipping")).containsExactly(7L, 8L, 9L);
+  }
+
+  private void writeJsonOffsets() throws IOException {
+    String spark = "{\"order-events.v1\":{\"0\":6,\"1\":7}}";
+    String connect =
+        """
+        {"partition":{"kafka_partition":%d,"kafka_topic":"order-events.v1"},"offset":{"kafka_offset":%d}}""";
+    Files.writeString(directory.resolve("window.json"), "{\"startingOffsets\":" + spark + "}");
+    Files.writeString(
+        Files.createDirectories(directory.resolve("checkpoint/offsets")).resolve("7"),
+        "v1\n{\"batchWatermarkMs\":0}\n" + spark);
+    Files.writeString(
+        directory.resolve("connect.json"),
+        "{\"offsets\":[" + connect.formatted(0, 6) + "," + connect.formatted(1, 7) + "]}");
   }
 
   @Test
@@ -166,6 +237,8 @@ class GuidesIT {
 
   @Test
   void moveGroupGuide_translatesOffsetsToDestinationCluster() throws Exception {
+    ExampleData.commit(prod, "audit", List.of(10L));
+
     run(directory, steps("move-a-group.md"));
     assertThat(ExampleData.committed(west, "billing")).containsExactly(70L, 70L, 5L);
   }
