@@ -6,6 +6,7 @@ import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,10 +55,12 @@ final class AbortedTails {
     readCommitted.nextUnread().ifPresent(next -> tails.put(key, new Tail(next.offset(), true)));
   }
 
-  /** Returns the offset after the known aborted records, or -1 if the next record is not one. */
-  long end(TopicPartition partition, PartitionLag lag) {
+  /** Returns the offset after the known aborted records, or empty if the next record is not one. */
+  OptionalLong end(TopicPartition partition, PartitionLag lag) {
     RecordStamp next = lag.unread().first();
     Tail tail = next == null ? null : tails.getIfPresent(new Key(partition, lag));
-    return next == null || tail == null || tail.end <= next.offset() ? -1 : tail.end;
+    return next == null || tail == null || tail.end <= next.offset()
+        ? OptionalLong.empty()
+        : OptionalLong.of(tail.end);
   }
 }

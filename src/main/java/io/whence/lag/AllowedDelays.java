@@ -21,4 +21,9 @@ public record AllowedDelays(List<Map.Entry<Pattern, Long>> millisByPattern) {
         .findFirst()
         .orElse(DEFAULT_MS);
   }
+
+  /** A group that never alerts still has a status, which uses the default delay. */
+  public static long forStatus(long allowedMs) {
+    return allowedMs == UNLIMITED ? DEFAULT_MS : allowedMs;
+  }
 }

@@ -18,8 +18,36 @@ final class CommitSeries {
   /** A consumer holds its distance if it moves through time within 1/20 of the clock's speed. */
   private static final int SPEED_TOLERANCE = 20;
 
+  /** Noise and jitter are forgotten over the longest window that is compared. */
+  private static final long DECAY_MS = 2 * PERIOD_MS;
+
   /**
-   * The lag at the first sample after a commit.
+   * A sum ignores the oldest tenth of its backlog, so a hot partition counts and an outlier does
+   * not.
+   */
+  private static final int OUTLIER_DIVISOR = 10;
+
+  /** Each end of a window can be off by a sample, so a shorter window is mostly error. */
+  private static final int MIN_WINDOW_SAMPLES = 4;
+
+  /** With more slack, a long allowed delay would hide a slow consumer for a whole period. */
+  private static final long MAX_SLACK_MS = PERIOD_MS / 4;
+
+  /** A catch-up time may be off by a fifth, of which the backlog's error may cause a third. */
+  private static final int MIN_BACKLOG_PER_ERROR = 15;
+
+  /** Sample timing or uneven reading may cause half of that fifth. */
+  private static final int MIN_SHRINKAGE_PER_ERROR = 10;
+
+  /** Random arrivals cause that fifth only at four standard deviations. */
+  private static final int MIN_SHRINKAGE_PER_DEVIATION = 20;
+
+  /** Counting an estimate down magnifies its error, so it is dropped after a third of its time. */
+  private static final int COUNTDOWN_DIVISOR = 3;
+
+  /**
+   * The lag at the first sample after a commit. Its fields are primitives, because each tracked
+   * partition keeps up to five commits.
    *
    * @param backlog the offset lag; 0 if the commit passed a recent log end
    * @param waitMs the wait of the last committed record, or {@link LogEnds#UNKNOWN}
@@ -29,6 +57,18 @@ final class CommitSeries {
    */
   record Commit(
       long timeMs, long backlog, long waitMs, long nextWaitMs, long timeLagMs, long gapMs) {
+    boolean keptUp() {
+      return backlog == 0;
+    }
+
+    boolean hasWait() {
+      return waitMs != LogEnds.UNKNOWN;
+    }
+
+    boolean hasTimeLag() {
+      return timeLagMs >= 0;
+    }
+
     /** Sums the last commits of partitions. */
     static Commit sum(List<Commit> commits, long nowMs) {
       long backlog = commits.stream().mapToLong(Commit::backlog).sum();
@@ -41,14 +81,15 @@ final class CommitSeries {
           commits.stream().mapToLong(Commit::gapMs).max().orElse(0));
     }
 
-    /**
-     * Covers nine tenths of the backlog, so that a hot partition counts and an outlier does not.
-     */
+    /** Returns the least age that covers the backlog, except for outliers. */
     private static long covering(List<Commit> commits, long backlog, ToLongFunction<Commit> age) {
-      long uncovered = backlog - backlog / 10;
+      long uncovered = backlog - backlog / OUTLIER_DIVISOR;
       long ageMs = 0;
       for (Commit commit : commits.stream().sorted(comparingLong(age)).toList()) {
-        ageMs = uncovered > 0 ? age.applyAsLong(commit) : ageMs;
+        if (uncovered <= 0) {
+          break;
+        }
+        ageMs = age.applyAsLong(commit);
         uncovered -= commit.backlog;
       }
       return ageMs;
@@ -56,9 +97,15 @@ final class CommitSeries {
   }
 
   private final long toleratedMs;
+
+  /** The commit that the latest is compared with; null while the group keeps up. */
   private @Nullable Commit start;
+
   private Commit nextStart;
+
+  /** The furthest point of the current trend, from which a reversal is measured. */
   private Commit extreme;
+
   private Commit latest;
   private LagTrend trend = LagTrend.UNKNOWN;
 
@@ -81,7 +128,7 @@ final class CommitSeries {
   }
 
   void addArrivals(long offsets, long gapMs) {
-    noise = Math.max((float) offsets, noise * (1 - (float) gapMs / (2 * PERIOD_MS)));
+    noise = Math.max((float) offsets, noise * (1 - (float) gapMs / DECAY_MS));
     arrivalsPerMs = noise / (float) gapMs;
   }
 
@@ -93,7 +140,7 @@ final class CommitSeries {
     float stepMs = (float) (commit.timeMs - latest.timeMs);
     float rate = (float) (latest.backlog - start.backlog) / (float) (latest.timeMs - start.timeMs);
     float departure = Math.abs((float) (commit.backlog - latest.backlog) - rate * stepMs);
-    jitter = Math.max(departure, jitter * (1 - stepMs / (2 * PERIOD_MS)));
+    jitter = Math.max(departure, jitter * (1 - stepMs / DECAY_MS));
   }
 
   void add(Commit commit) {
@@ -102,12 +149,9 @@ final class CommitSeries {
     long reversal = (extreme.backlog - commit.backlog) * (trend == LagTrend.CATCHING_UP ? -1 : 1);
     // Start over at a turning point, so that the earlier trend does not mask the new one.
     if (start == null
-        || commit.backlog == 0
+        || commit.keptUp()
         || (reversal > 2 * noise && extreme.timeMs > start.timeMs)) {
-      noise = start == null ? 0 : noise;
-      start = commit.backlog == 0 ? null : commit;
-      nextStart = extreme = commit;
-      trend = LagTrend.UNKNOWN;
+      startOver(commit);
       return;
     }
     if (commit.timeMs - nextStart.timeMs >= PERIOD_MS) {
@@ -116,8 +160,18 @@ final class CommitSeries {
     }
     LagTrend previous = trend;
     trend = compare(start, commit);
-    extreme =
-        reversal <= 0 || (trend != previous && trend == LagTrend.CATCHING_UP) ? commit : extreme;
+    if (reversal <= 0 || (trend != previous && trend == LagTrend.CATCHING_UP)) {
+      extreme = commit;
+    }
+  }
+
+  private void startOver(Commit commit) {
+    if (start == null) {
+      noise = 0;
+    }
+    start = commit.keptUp() ? null : commit;
+    nextStart = extreme = commit;
+    trend = LagTrend.UNKNOWN;
   }
 
   /**
@@ -129,18 +183,19 @@ final class CommitSeries {
     long windowMs = to.timeMs - from.timeMs;
     long growth = to.backlog - from.backlog;
     long gapMs = Math.max(from.gapMs, to.gapMs);
-    boolean hasWaits = Math.max(from.waitMs, to.waitMs) != LogEnds.UNKNOWN;
+    boolean hasWaits = from.hasWait() && to.hasWait();
     // Each wait can be off by a sample, and a group with a longer allowed delay may vary more.
-    long slackMs = Math.min((toleratedMs - LagForecast.TOLERATED_LAG_MS) / 2, PERIOD_MS / 4);
+    long slackMs = Math.min((toleratedMs - LagForecast.TOLERATED_LAG_MS) / 2, MAX_SLACK_MS);
     long errorMs = Math.max(slackMs, hasWaits ? 2 * Math.max(gapMs, LogEnds.SPACING_MS) : gapMs);
     long toleranceMs = Math.max(errorMs, windowMs / SPEED_TOLERANCE);
     long driftMs = hasWaits ? to.waitMs - from.waitMs : to.timeLagMs - from.timeLagMs;
-    boolean hasTimes = hasWaits || (from.timeLagMs >= 0 && to.timeLagMs >= 0);
+    boolean hasTimes = hasWaits || (from.hasTimeLag() && to.hasTimeLag());
     if (trend == LagTrend.FALLING_BEHIND && (growth > 0 || windowMs < PERIOD_MS)) {
       return trend;
     }
     // Only a late record makes the time lag grow faster than the clock.
-    if (windowMs < 4 * gapMs || (hasTimes && !hasWaits && driftMs > windowMs + gapMs)) {
+    if (windowMs < MIN_WINDOW_SAMPLES * gapMs
+        || (hasTimes && !hasWaits && driftMs > windowMs + gapMs)) {
       return trend;
     }
     if (!isTolerated() && growth > noise && (!hasTimes || driftMs > toleranceMs)) {
@@ -162,7 +217,7 @@ final class CommitSeries {
 
   LagForecast forecast(long nowMs) {
     if (start == null || (isTolerated() && trend != LagTrend.FALLING_BEHIND)) {
-      return LagForecast.of(LagTrend.STEADY, nowMs - latest.timeMs + latest.gapMs, 0);
+      return LagForecast.keepingUp(nowMs - latest.timeMs + latest.gapMs);
     }
     long windowMs = latest.timeMs - start.timeMs;
     double shrinkage = (double) (start.backlog - latest.backlog);
@@ -172,14 +227,18 @@ final class CommitSeries {
     double error = noise + arrivalsPerMs * (double) untouchedMs;
     // Estimate only once sample timing, uneven reading and random arrivals cannot cost a fifth.
     boolean isPrecise =
-        latest.backlog >= 15 * error
-            && shrinkage >= 10 * (jitter - noise)
-            && shrinkage >= Math.max(10 * error, 20 * Math.sqrt(arrivalsPerMs * (double) windowMs));
+        latest.backlog >= MIN_BACKLOG_PER_ERROR * error
+            && shrinkage >= MIN_SHRINKAGE_PER_ERROR * (jitter - noise)
+            && shrinkage >= MIN_SHRINKAGE_PER_ERROR * error
+            && shrinkage
+                >= MIN_SHRINKAGE_PER_DEVIATION * Math.sqrt(arrivalsPerMs * (double) windowMs);
+    LagForecast forecast = LagForecast.of(trend, windowMs);
     if (trend != LagTrend.CATCHING_UP || !isPrecise) {
-      return LagForecast.of(trend, windowMs, -1);
+      return forecast;
     }
     long catchUpMs = (long) Math.ceil((double) latest.backlog * (double) windowMs / shrinkage);
-    // Counting down to the next commit magnifies the error.
-    return LagForecast.of(trend, windowMs, catchUpMs > 3 * elapsedMs ? catchUpMs - elapsedMs : -1);
+    return catchUpMs > COUNTDOWN_DIVISOR * elapsedMs
+        ? forecast.withCatchUpMs(catchUpMs - elapsedMs)
+        : forecast;
   }
 }

@@ -9,37 +9,41 @@ import java.util.OptionalLong;
  * @param windowMs the interval over which the trend was measured
  * @param catchUpMs the estimated time until the group catches up; 0 if it is already keeping up
  *     with the producers; empty if the time is unknown or the group will never catch up
- * @param marginMs the time until retention can delete the next unread record, or {@link
- *     #UNKNOWN_MARGIN}
  */
 public record LagForecast(
-    LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, OptionalLong marginMs) {
+    LagTrend trend, OptionalLong windowMs, OptionalLong catchUpMs, RetentionMargin margin) {
   /** With the default allowed delay, a consumer less than this far behind keeps up. */
   public static final long TOLERATED_LAG_MS = 120_000;
 
-  /** A retention margin below this is a risk, if the record has also waited for longer. */
-  public static final long AT_RISK_MS = 6 * 3_600_000;
+  public static final LagForecast UNKNOWN =
+      new LagForecast(
+          LagTrend.UNKNOWN, OptionalLong.empty(), OptionalLong.empty(), RetentionMargin.NONE);
 
-  /** Hides the longer margins of other partitions, unless they may be a risk. */
-  static final OptionalLong UNKNOWN_MARGIN = OptionalLong.of(-1);
+  /** Nothing is unread, but there is no trend yet. */
+  static final LagForecast CAUGHT_UP = UNKNOWN.withCatchUpMs(0);
 
-  public static final LagForecast UNKNOWN = of(LagTrend.UNKNOWN, 0, -1);
+  /** Creates a forecast without a catch-up time or a retention margin. */
+  static LagForecast of(LagTrend trend, long windowMs) {
+    return trend == LagTrend.UNKNOWN
+        ? UNKNOWN
+        : new LagForecast(
+            trend, OptionalLong.of(windowMs), OptionalLong.empty(), RetentionMargin.NONE);
+  }
 
-  /** Creates a forecast without a retention margin. A negative catch-up time is unknown. */
-  static LagForecast of(LagTrend trend, long windowMs, long catchUpMs) {
-    return new LagForecast(
-        trend,
-        trend == LagTrend.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(windowMs),
-        catchUpMs < 0 ? OptionalLong.empty() : OptionalLong.of(catchUpMs),
-        OptionalLong.empty());
+  static LagForecast keepingUp(long windowMs) {
+    return of(LagTrend.STEADY, windowMs).withCatchUpMs(0);
+  }
+
+  LagForecast withCatchUpMs(long ms) {
+    return new LagForecast(trend, windowMs, OptionalLong.of(ms), margin);
   }
 
   public OptionalLong retentionMarginMs() {
-    return marginMs.equals(UNKNOWN_MARGIN) ? OptionalLong.empty() : marginMs;
+    return margin.ms();
   }
 
   public boolean keepsUp() {
-    return catchUpMs.orElse(-1) == 0;
+    return catchUpMs.isPresent() && catchUpMs.getAsLong() == 0;
   }
 
   /** Returns the other forecast if this has no trend, or the same trend without a catch-up time. */
@@ -50,8 +54,8 @@ public record LagForecast(
         : this;
   }
 
-  LagForecast withRetentionMarginMs(OptionalLong marginMs) {
-    return new LagForecast(trend, windowMs, catchUpMs, marginMs);
+  LagForecast withMargin(RetentionMargin newMargin) {
+    return new LagForecast(trend, windowMs, catchUpMs, newMargin);
   }
 
   /**
@@ -66,7 +70,7 @@ public record LagForecast(
         catchUpMs.isPresent() && other.catchUpMs.isPresent()
             ? OptionalLong.of(Math.max(catchUpMs.getAsLong(), other.catchUpMs.getAsLong()))
             : OptionalLong.empty(),
-        min(marginMs, other.marginMs));
+        margin.min(other.margin));
   }
 
   /**
@@ -82,13 +86,5 @@ public record LagForecast(
       case STEADY -> catchUpMs.isPresent() ? 1 : 3;
       case CATCHING_UP -> 2;
     };
-  }
-
-  static OptionalLong min(OptionalLong a, OptionalLong b) {
-    return rank(b) < rank(a) ? b : a;
-  }
-
-  static long rank(OptionalLong marginMs) {
-    return marginMs.equals(UNKNOWN_MARGIN) ? AT_RISK_MS : marginMs.orElse(Long.MAX_VALUE);
   }
 }

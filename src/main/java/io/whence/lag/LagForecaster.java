@@ -43,14 +43,14 @@ final class LagForecaster {
   }
 
   TopicProgress track(Key key, long allowedMs, long nowMs) {
-    return topics.use(key, nowMs, () -> new TopicProgress(allowedMs, nowMs));
+    return topics.use(key, nowMs, () -> new TopicProgress(allowedMs));
   }
 
   PartitionProgress track(TopicProgress topic, Log log, Sample sample) {
     return partitions.use(
         new PartitionKey(topic, log),
         sample.timeMs(),
-        () -> new PartitionProgress(sample, topic, ends(log)));
+        () -> new PartitionProgress(sample, topic.pace(), ends(log)));
   }
 
   private LogEnds ends(Log log) {

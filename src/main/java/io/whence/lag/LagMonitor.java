@@ -66,7 +66,7 @@ public final class LagMonitor {
   /** Reads the clock. If it was set back, the samples are discarded. */
   public synchronized long nowMs() {
     long nowMs = clock.millis();
-    if (lastMs - nowMs > PartitionProgress.MIN_STALL_MS) {
+    if (lastMs - nowMs > LagConditions.MIN_STALL_MS) {
       polls = new LagForecaster(MAX_PARTITIONS);
       calls = new LagForecaster(maxCalledPartitions);
     }
@@ -75,19 +75,21 @@ public final class LagMonitor {
   }
 
   /**
-   * Starts measuring the lag in the given topics, as a poll if the lookups run in the background.
-   * The caller must already have checked that the topics' metadata is up to date.
+   * Starts measuring the lag in the given topics. The caller must already have checked that the
+   * topics' metadata is up to date.
    *
    * @param timeMs when the committed offsets were read, according to {@link #nowMs}
    */
   public Uni<Measurement> measure(
       LogSource source, Collection<String> topics, LookupOptions options, long timeMs) {
-    boolean isPoll = options.background();
     LagForecaster polled = polls;
-    var context = new TopicLagSum.Context(isPoll ? polled : calls, polled, abortedTails, timeMs);
-    return (isPoll ? polledRetention : calledRetention)
+    LagForecaster called = calls;
+    return (options.background() ? polledRetention : calledRetention)
         .read(source, topics, timeMs, options.brokerWait())
-        .map(retention -> new Measurement(this, source, retention, options.isolation(), context));
+        .map(
+            retention ->
+                new Measurement(
+                    this, source, retention, options.isolation(), polled, called, timeMs));
   }
 
   AbortedTails abortedTails() {
@@ -106,7 +108,9 @@ public final class LagMonitor {
       LogSource source,
       Map<String, Retention> retentionByTopic,
       IsolationLevel isolation,
-      TopicLagSum.Context context) {
+      LagForecaster polls,
+      LagForecaster calls,
+      long timeMs) {
     /** See {@link LagReader#lag}. */
     public PartitionLag lag(LagLookup lookup, LogView log, long nowMs) {
       String topic = lookup.partition().topic();
@@ -125,22 +129,35 @@ public final class LagMonitor {
       return monitor.delays.of(group);
     }
 
-    /** Starts collecting a group's lag in a topic. */
-    public TopicLagSum sum(String group, String topic, Assignments assignments) {
+    /** Starts collecting a group's lag in a topic for the metrics and alerts. */
+    TopicPoll poll(String group, String topic, Assignments assignments) {
+      return new TopicPoll(context(polls), subject(group, topic, assignments));
+    }
+
+    /** Starts collecting a group's lag in a topic for a response. */
+    public TopicCall call(String group, String topic, Assignments assignments) {
+      return new TopicCall(context(calls), subject(group, topic, assignments), polls);
+    }
+
+    private TopicSampler.Context context(LagForecaster samples) {
+      return new TopicSampler.Context(samples, monitor.abortedTails, timeMs);
+    }
+
+    private TopicSampler.Subject subject(String group, String topic, Assignments assignments) {
       var key = new LagForecaster.Key(group, topic, isolation);
-      return new TopicLagSum(context, key, allowedDelayMs(group), retention(topic), assignments);
+      return new TopicSampler.Subject(key, allowedDelayMs(group), retention(topic), assignments);
     }
 
     /** Records the total lag of a whole topic, if it is complete and read uncommitted. */
     public void addToHistory(String group, String topic, LagSum sum) {
       if (isolation == IsolationLevel.READ_UNCOMMITTED && sum.isComplete()) {
-        monitor.history.add(group, topic, context.timeMs(), sum);
+        monitor.history.add(group, topic, timeMs, sum);
       }
     }
 
     /** Returns the samples of the last hour, oldest first. */
     public List<LagHistory.Sample> history(String group, String topic) {
-      return monitor.history.samplesOf(group, topic, context.timeMs());
+      return monitor.history.samplesOf(group, topic, timeMs);
     }
 
     private Retention retention(String topic) {

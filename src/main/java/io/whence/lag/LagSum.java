@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * negative. Not thread-safe.
  */
 public final class LagSum {
+  /** Catch-up times can be off by a fifth, so a smaller difference means nothing. */
+  private static final double CLEARLY_SLOWER = 1.2;
+
   private long offsetLag;
   private long recordLag;
   private long maxTimeLagMs = -1;
@@ -73,13 +76,14 @@ public final class LagSum {
     }
     boolean hasSlowest =
         total.trend() == LagTrend.CATCHING_UP
-            && worst.catchUpMs().orElse(0) > total.catchUpMs().orElse(Long.MAX_VALUE) * 1.2;
+            && worst.catchUpMs().orElse(0)
+                > total.catchUpMs().orElse(Long.MAX_VALUE) * CLEARLY_SLOWER;
     forecast =
         new LagForecast(
             total.trend(),
             total.windowMs(),
             hasSlowest ? worst.catchUpMs() : total.catchUpMs(),
-            worst.marginMs());
+            worst.margin());
   }
 
   /** Replaces the worst partition's forecast with that of the worst topic. */

@@ -13,7 +13,10 @@ final class LogEnds {
   /** Enough for an hour of constant traffic. */
   static final int CAPACITY = 128;
 
-  /** The wait of a record that is older than the entries. */
+  /**
+   * The wait of a record that is older than the entries. It has no upper bound, so the minimum of
+   * it and another bound, such as the time lag, is that bound.
+   */
   static final long UNKNOWN = Long.MAX_VALUE;
 
   private final int capacity;
@@ -31,7 +34,9 @@ final class LogEnds {
       return;
     }
     // After a gap in the samples, the arrival times would be too inexact.
-    size = timeMs - sampledAtMs > LagForecast.TOLERATED_LAG_MS ? 0 : size;
+    if (timeMs - sampledAtMs > LagForecast.TOLERATED_LAG_MS) {
+      size = 0;
+    }
     sampledAtMs = timeMs;
     while (size > 0 && end < ends[size - 1]) {
       size--; // The log was truncated.

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param fetchError the error that prevented fetching the first unread record; null if there was
  *     none
  * @param segmentAgeMs an upper bound on the age by which retention judges the first unread record,
- *     from its neighbors; {@link Long#MAX_VALUE} if they were not read
+ *     from its neighbors; empty if they were not read
  */
 public record PartitionLag(
     LagStatus status,
@@ -33,7 +33,7 @@ public record PartitionLag(
     long nowMs,
     @Nullable TopicId topicId,
     @Nullable WhenceException fetchError,
-    long segmentAgeMs) {
+    OptionalLong segmentAgeMs) {
 
   /** A known lag requires a committed offset and log bounds. */
   public PartitionLag {
@@ -59,12 +59,12 @@ public record PartitionLag(
       long nowMs,
       @Nullable TopicId topicId,
       @Nullable WhenceException fetchError) {
-    this(status, committed, logBounds, unread, nowMs, topicId, fetchError, Long.MAX_VALUE);
+    this(status, committed, logBounds, unread, nowMs, topicId, fetchError, none());
   }
 
   PartitionLag withSegmentAgeMs(long ageMs) {
     return new PartitionLag(
-        status, committed, logBounds, unread, nowMs, topicId, fetchError, ageMs);
+        status, committed, logBounds, unread, nowMs, topicId, fetchError, OptionalLong.of(ageMs));
   }
 
   /** Returns an unknown lag, with {@code status} as the reason. */
@@ -141,6 +141,22 @@ public record PartitionLag(
   /** Returns whether the offset lag is known but the age of the first unread record is not. */
   boolean isTimeLagUnknown() {
     return status.isKnown() && timeLagMs().isEmpty();
+  }
+
+  /** Returns the greatest age by which retention may judge the first unread record. */
+  OptionalLong retentionAgeMs() {
+    OptionalLong ageMs = timeLagMs();
+    return ageMs.isPresent() && segmentAgeMs.isPresent()
+        ? OptionalLong.of(Math.min(ageMs.getAsLong(), segmentAgeMs.getAsLong()))
+        : ageMs;
+  }
+
+  /**
+   * Returns whether the only unread offset could not be fetched. Many consumers never commit past a
+   * trailing transaction marker.
+   */
+  boolean mayBeMarker() {
+    return fetchError != null && offsetLag().orElse(0) == 1;
   }
 
   /**

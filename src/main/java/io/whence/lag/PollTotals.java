@@ -41,7 +41,7 @@ final class PollTotals {
       FetchedGroups later,
       Set<LagLookup> possiblyAborted) {
     String name = group.name();
-    Map<String, TopicLagSum> sums = new TreeMap<>();
+    Map<String, TopicPoll> sums = new TreeMap<>();
     for (int i = 0; i < group.lookups().size(); i++) {
       LagLookup lookup = group.lookups().get(i);
       PartitionLag lag;
@@ -53,17 +53,14 @@ final class PollTotals {
       var unused =
           sums.computeIfAbsent(
                   lookup.partition().topic(),
-                  topic -> measurement.sum(name, topic, group.assignments()))
+                  topic -> measurement.poll(name, topic, group.assignments()))
               .add(lookup, lag);
     }
     sums.forEach(
-        (topic, topicSum) -> {
-          LagSum sum = topicSum.finish(true);
-          measurement.addToHistory(name, topic, sum);
-          possiblyAborted.addAll(topicSum.possiblyAborted());
-          if (sum.hasKnownLag() || sum.partitionsUncommitted() > 0) {
-            lags.add(topicSum.conclude());
-          }
+        (topic, poll) -> {
+          poll.finish().ifPresent(lags::add);
+          measurement.addToHistory(name, topic, poll.sum());
+          possiblyAborted.addAll(poll.possiblyAborted());
         });
   }
 
@@ -74,7 +71,9 @@ final class PollTotals {
       WhenceException error = lag.fetchError();
       if (error != null && lag.lacksReadAcl()) {
         unreadableCount++;
-        missingAclMessage = missingAclMessage.isEmpty() ? error.getMessage() : missingAclMessage;
+        if (missingAclMessage.isEmpty()) {
+          missingAclMessage = error.getMessage();
+        }
       } else if (error != null) {
         unknownLagCount++;
         recordProblem(SCAN_BUDGET_EXCEEDED_MESSAGE);

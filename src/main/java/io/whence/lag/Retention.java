@@ -54,39 +54,30 @@ record Retention(
     return new Retention(mayCompact, -1, maxAgeMs < 0 ? maxBytes : -1, tiered, sizes);
   }
 
-  /** Returns whether a record has used up half of its time, and has little left. */
-  static boolean isAtRisk(OptionalLong marginMs, PartitionLag lag, long waitMs) {
-    long delayMs = Math.min(ageMs(lag), waitMs);
-    return delayMs >= LagForecast.TOLERATED_LAG_MS
-        && LagForecast.rank(marginMs) < Math.min(LagForecast.AT_RISK_MS, delayMs);
-  }
-
-  private static long ageMs(PartitionLag lag) {
-    return Math.min(lag.timeLagMs().orElse(-1), lag.segmentAgeMs());
-  }
-
   /**
    * Returns the least time until Kafka can delete the next unread record. If the size limit cannot
    * be evaluated, that is unknown, or 0 for a record that the age limit alone puts at risk.
    */
-  OptionalLong marginMs(int partition, PartitionLag lag, long waitMs) {
+  RetentionMargin margin(int partition, PartitionLag lag, long waitMs) {
     if (lag.status() == LagStatus.BELOW_START) {
-      return OptionalLong.of(0);
+      return RetentionMargin.of(0);
     }
-    long ageMs = ageMs(lag);
-    OptionalLong byAge =
-        maxAgeMs < 0 || ageMs < 0
-            ? OptionalLong.empty()
-            : OptionalLong.of(Math.max(0, maxAgeMs - ageMs));
+    OptionalLong ageMs = lag.retentionAgeMs();
+    RetentionMargin byAge =
+        maxAgeMs < 0 || ageMs.isEmpty()
+            ? RetentionMargin.NONE
+            : RetentionMargin.of(maxAgeMs - ageMs.getAsLong());
     if (maxBytes < 0) {
       return byAge;
     }
     long sizeBytes = tiered ? 0 : sizes.getOrDefault(partition, 0L);
-    long windowMs = Math.min(ageMs, waitMs);
-    OptionalLong unknown =
-        isAtRisk(byAge, lag, waitMs) ? OptionalLong.of(0) : LagForecast.UNKNOWN_MARGIN;
+    long windowMs = Math.min(ageMs.orElse(0), waitMs);
+    RetentionMargin unknown =
+        LagConditions.isNearRetention(byAge, lag, waitMs)
+            ? RetentionMargin.of(0)
+            : RetentionMargin.UNKNOWN;
     if (sizeBytes == 0 || windowMs < MIN_RATE_WINDOW_MS) {
-      return sizeBytes == 0 ? unknown : OptionalLong.empty();
+      return sizeBytes == 0 ? unknown : RetentionMargin.NONE;
     }
     // Kafka keeps a record until retention.bytes have been written after it.
     LogBounds bounds = lag.bounds().orElseThrow();
@@ -94,8 +85,8 @@ record Retention(
         (double) sizeBytes / (double) (bounds.endOffset() - bounds.logStartOffset());
     double unreadBytes = bytesPerOffset * (double) lag.offsetLag().orElseThrow();
     double bySizeMs = (double) windowMs * ((double) maxBytes / unreadBytes - 1);
-    OptionalLong marginMs = LagForecast.min(byAge, OptionalLong.of((long) Math.max(0, bySizeMs)));
+    RetentionMargin margin = byAge.min(RetentionMargin.of((long) bySizeMs));
     // The size of a log far below its limit may mostly be records below the log start.
-    return sizeBytes > maxBytes / 2 || marginMs.equals(byAge) ? marginMs : unknown;
+    return sizeBytes > maxBytes / 2 || margin.equals(byAge) ? margin : unknown;
   }
 }

@@ -1,6 +1,9 @@
 package io.whence.lag;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.lag.CommitSeries.Commit;
+import io.whence.lag.PartitionProgress.Movement;
+import io.whence.lag.PartitionProgress.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,91 +13,49 @@ import org.jspecify.annotations.Nullable;
  * partitions.
  */
 final class TopicProgress {
-  private final long allowedMs;
-  private final LagRules rules;
+  private final CommitPace pace;
+  private final Subscription subscription = new Subscription();
+
+  @GuardedBy("this")
+  private @Nullable PollHistory polls;
+
+  @GuardedBy("this")
   private @Nullable CommitSeries total;
+
+  @GuardedBy("this")
   private int partitionCount;
+
+  @GuardedBy("this")
   private long sampledAtMs;
-  private long committedAtMs;
-  private long backlogCommitAtMs;
 
-  /** The start of the latest commit interval that ended with a backlog in its partition. */
-  private long backlogIntervalStartMs;
-
-  private long intervalMs;
-  private boolean unsubscribed;
-  private boolean wasStuck;
-
-  TopicProgress(long allowedMs, long nowMs) {
-    // A group that never alerts still has a status.
-    this.allowedMs = allowedMs == AllowedDelays.UNLIMITED ? AllowedDelays.DEFAULT_MS : allowedMs;
-    rules = new LagRules(allowedMs, nowMs);
+  TopicProgress(long allowedMs) {
+    pace = new CommitPace(allowedMs);
   }
 
-  long allowedMs() {
-    return allowedMs;
+  CommitPace pace() {
+    return pace;
   }
 
-  long toleratedMs() {
-    return allowedMs / 5;
+  Subscription subscription() {
+    return subscription;
   }
 
-  LagRules rules() {
-    return rules;
-  }
-
-  /**
-   * A topic that the group has left stays so while the group rebalances or is stopped. A member
-   * that was stuck has not left, but was evicted.
-   */
-  synchronized boolean isUnsubscribed(String topic, Assignments assignments) {
-    return !assignments.topics().contains(topic)
-        && !wasStuck
-        && (assignments.isComplete() || unsubscribed);
-  }
-
-  /** Records the assignments of a poll, and returns {@link #isUnsubscribed}. */
-  synchronized boolean addAssignments(String topic, Assignments assignments, boolean isStalled) {
-    wasStuck = isStalled && (wasStuck || assignments.topics().contains(topic));
-    unsubscribed = isUnsubscribed(topic, assignments);
-    return unsubscribed;
-  }
-
-  void addCommit(
-      long nowMs, long previousMs, long partitionIntervalMs, boolean keptUp, boolean rewound) {
-    intervalMs = partitionIntervalMs == 0 ? intervalMs : partitionIntervalMs;
-    committedAtMs = nowMs;
-    if (!keptUp) {
-      backlogCommitAtMs = nowMs;
-      backlogIntervalStartMs = Math.max(backlogIntervalStartMs, previousMs);
+  /** The first poll creates the history, because calls need none. */
+  synchronized PollHistory polls(long nowMs) {
+    if (polls == null) {
+      polls = new PollHistory(nowMs + pace.allowedMs(), nowMs);
     }
-    total = rewound ? null : total;
-    unsubscribed = false;
+    return polls;
   }
 
-  /**
-   * A partition is stalled after the allowed delay. Unless the operator has extended that, a minute
-   * and two commit intervals suffice, counted from the group's last work on a backlog in the topic.
-   */
-  boolean isStall(long idleMs, long partitionIntervalMs, long nowMs) {
-    return idleMs >= allowedMs
-        || isLate(Math.min(idleMs, nowMs - backlogCommitAtMs), partitionIntervalMs);
-  }
-
-  /** Returns whether the group has stopped working on a backlog, in all partitions. */
-  boolean hasFinishedBacklog(long nowMs) {
-    return nowMs - backlogCommitAtMs >= Math.max(toleratedMs(), 2 * intervalMs);
-  }
-
-  boolean isLate(long idleMs, long partitionIntervalMs) {
-    long knownMs = partitionIntervalMs > 0 ? partitionIntervalMs : intervalMs;
-    return allowedMs <= AllowedDelays.DEFAULT_MS
-        && knownMs > 0
-        && idleMs >= Math.max(PartitionProgress.MIN_STALL_MS, 2 * knownMs);
-  }
-
-  boolean hasOffsets() {
-    return partitionCount > 0;
+  synchronized void add(PartitionProgress partition, Sample sample) {
+    Movement movement = partition.add(sample);
+    if (movement != Movement.NONE) {
+      subscription.addCommit();
+    }
+    if (movement == Movement.BACKWARD) {
+      total = null;
+    }
   }
 
   /** Samples the sum of the lags at the partitions' last commits, in which noise cancels out. */
@@ -105,20 +66,20 @@ final class TopicProgress {
     }
     // A slow consumer leaves some partitions waiting, which must not erase its trend.
     boolean isSlow = forecast(nowMs).trend() == LagTrend.FALLING_BEHIND;
-    total = partitions.size() == partitionCount ? total : null;
+    if (partitions.size() != partitionCount) {
+      total = null;
+    }
     partitionCount = partitions.size();
     sampledAtMs = nowMs;
     List<Commit> lagging = new ArrayList<>();
     long arrivals = 0;
     for (PartitionProgress progress : partitions) {
-      if (backlogCommitAtMs == nowMs) {
-        progress.addSkippedCommit(backlogIntervalStartMs, gapMs);
-      }
+      progress.addSkippedCommit(nowMs, gapMs);
       Commit commit = progress.lastCommit();
       if (commit == null || (progress.isPaused() && !isSlow)) {
         total = null;
         return;
-      } else if (commit.backlog() > 0) {
+      } else if (!commit.keptUp()) {
         lagging.add(commit);
         arrivals += progress.arrivals();
       }
@@ -127,9 +88,13 @@ final class TopicProgress {
     if (partitions.stream().anyMatch(PartitionProgress::isSkipped)) {
       arrivals = partitions.stream().mapToLong(PartitionProgress::arrivals).sum();
     }
-    Commit sum = Commit.sum(lagging, nowMs);
+    addSum(Commit.sum(lagging, nowMs), arrivals, gapMs);
+  }
+
+  @GuardedBy("this")
+  private void addSum(Commit sum, long arrivals, long gapMs) {
     if (total == null) {
-      total = new CommitSeries(sum, toleratedMs());
+      total = new CommitSeries(sum, pace.toleratedMs());
       return;
     }
     total.addArrivals(arrivals, gapMs);
@@ -138,13 +103,17 @@ final class TopicProgress {
     }
   }
 
-  boolean isCommitting(long nowMs) {
-    return nowMs - committedAtMs < Math.min(allowedMs, CommitSeries.PERIOD_MS);
+  synchronized boolean isCommitting(long nowMs) {
+    return pace.isCommitting(nowMs);
   }
 
   synchronized LagForecast forecast(long nowMs) {
     return total == null || !isCommitting(nowMs)
         ? LagForecast.UNKNOWN
         : total.forecast(Math.max(nowMs, sampledAtMs));
+  }
+
+  synchronized LagForecast forecast(PartitionProgress partition, Sample sample) {
+    return partition.forecast(sample, partitionCount > 0);
   }
 }

@@ -14,6 +14,7 @@ import io.whence.lag.LagPollResult;
 import io.whence.lag.LagRule;
 import io.whence.lag.LagTrend;
 import io.whence.lag.TopicLag;
+import io.whence.lag.Verdict;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -22,8 +23,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongBinaryOperator;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes one source's consumer lag as gauges, with a bounded number of series. Each group-topic
@@ -44,8 +45,8 @@ public final class LagGauges implements AutoCloseable {
       Map.of(
           LagMetric.OFFSETS, lag -> valueOrNaN(lag.offsetLag()),
           LagMetric.MESSAGES, lag -> valueOrNaN(lag.recordLag()),
-          LagMetric.SECONDS, lag -> seconds(lag.timeLagMsIfKnown()),
-          LagMetric.EVENT_SECONDS, lag -> seconds(lag.timeLagMsIfKnown()),
+          LagMetric.SECONDS, lag -> seconds(lag.timeLagMs()),
+          LagMetric.EVENT_SECONDS, lag -> seconds(lag.timeLagMs()),
           LagMetric.TREND, lag -> trend(lag.forecast().trend()),
           LagMetric.CATCH_UP, lag -> seconds(lag.forecast().catchUpMs()),
           LagMetric.RETENTION_MARGIN, lag -> seconds(lag.forecast().retentionMarginMs()),
@@ -127,7 +128,7 @@ public final class LagGauges implements AutoCloseable {
     VALUE_FUNCTIONS.forEach((metric, value) -> addColumn(selected, metric, tags, value));
     for (LagRule rule : LagRule.values()) {
       Tags ruleTags = tags.and("rule", rule.name().toLowerCase(Locale.ROOT));
-      addColumn(selected, LagMetric.VIOLATED, ruleTags, lag -> verdict(lag.verdicts().get(rule)));
+      addColumn(selected, LagMetric.VIOLATED, ruleTags, lag -> verdict(lag.verdict(rule)));
     }
     polls = LagMetric.POLL.timer(registry, source);
     failedPolls = LagMetric.FAILED_POLLS.counter(registry, source);
@@ -225,12 +226,16 @@ public final class LagGauges implements AutoCloseable {
     next.put(series, holder);
   }
 
-  private static double valueOrNaN(long value) {
-    return value < 0 ? Double.NaN : (double) value;
+  private static double valueOrNaN(OptionalLong value) {
+    return value.isPresent() ? (double) value.getAsLong() : Double.NaN;
   }
 
-  private static double verdict(@Nullable Boolean isViolated) {
-    return isViolated == null ? Double.NaN : isViolated ? 1 : 0;
+  private static double verdict(Verdict verdict) {
+    return switch (verdict) {
+      case SATISFIED -> 0;
+      case VIOLATED -> 1;
+      case UNKNOWN -> Double.NaN;
+    };
   }
 
   private static double seconds(OptionalLong ms) {
@@ -260,11 +265,12 @@ public final class LagGauges implements AutoCloseable {
   private static TopicLag sum(TopicLag a, TopicLag b) {
     TopicLag.Assignment assignment =
         new TopicLag.Assignment(
-            (int) sumIfKnown(a.assignment().partitions(), b.assignment().partitions()),
+            sumIfKnown(a.assignment().partitions(), b.assignment().partitions()),
             a.assignment().uncommittedPartitions() + b.assignment().uncommittedPartitions(),
-            sumIfKnown(a.assignment().uncommittedBacklog(), b.assignment().uncommittedBacklog()));
-    if (a.offsetLag() < 0 || b.offsetLag() < 0) {
-      TopicLag lag = a.offsetLag() < 0 ? b : a;
+            LongMath.saturatedAdd(
+                a.assignment().uncommittedBacklog(), b.assignment().uncommittedBacklog()));
+    if (a.offsetLag().isEmpty() || b.offsetLag().isEmpty()) {
+      TopicLag lag = a.offsetLag().isEmpty() ? b : a;
       LagForecast forecast =
           assignment.uncommittedBacklog() > 0
               ? lag.forecast().worst(LagForecast.UNKNOWN)
@@ -284,28 +290,30 @@ public final class LagGauges implements AutoCloseable {
         OTHER,
         sumIfKnown(a.offsetLag(), b.offsetLag()),
         sumIfKnown(a.recordLag(), b.recordLag()),
-        a.timeLagMs() < 0 || b.timeLagMs() < 0 ? -1 : Math.max(a.timeLagMs(), b.timeLagMs()),
+        ifKnown(a.timeLagMs(), b.timeLagMs(), Math::max),
         a.forecast().worst(b.forecast()),
         assignment,
         verdicts(a, b));
   }
 
   /** A rule is violated if either pair violates it, and otherwise unknown if either verdict is. */
-  private static Map<LagRule, Boolean> verdicts(TopicLag a, TopicLag b) {
-    Map<LagRule, Boolean> verdicts = new EnumMap<>(LagRule.class);
+  private static Map<LagRule, Verdict> verdicts(TopicLag a, TopicLag b) {
+    Map<LagRule, Verdict> verdicts = new EnumMap<>(LagRule.class);
     for (LagRule rule : LagRule.values()) {
-      boolean isViolated =
-          a.verdicts().getOrDefault(rule, false) || b.verdicts().getOrDefault(rule, false);
-      if (isViolated || (a.verdicts().containsKey(rule) && b.verdicts().containsKey(rule))) {
-        verdicts.put(rule, isViolated);
-      }
+      verdicts.put(rule, a.verdict(rule).worst(b.verdict(rule)));
     }
     return verdicts;
   }
 
-  /** Returns -1 if either value is unknown, and saturates instead of overflowing. */
-  private static long sumIfKnown(long a, long b) {
-    return a < 0 || b < 0 ? -1 : LongMath.saturatedAdd(a, b);
+  /** Saturates instead of overflowing. */
+  private static OptionalLong sumIfKnown(OptionalLong a, OptionalLong b) {
+    return ifKnown(a, b, LongMath::saturatedAdd);
+  }
+
+  private static OptionalLong ifKnown(OptionalLong a, OptionalLong b, LongBinaryOperator combine) {
+    return a.isPresent() && b.isPresent()
+        ? OptionalLong.of(combine.applyAsLong(a.getAsLong(), b.getAsLong()))
+        : OptionalLong.empty();
   }
 
   /** Keeps existing rows registered and removes those without a value. */

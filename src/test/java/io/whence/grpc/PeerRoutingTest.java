@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -275,7 +276,7 @@ class PeerRoutingTest {
     cluster.firstLog = LogSnapshot.unindexed("a", 0, 100, 100);
     assertThat(Lags.withoutVerdicts(survey.poll(Cancellation.NONE)))
         .extracting(TopicLag::offsetLag)
-        .containsExactly(95L);
+        .containsExactly(OptionalLong.of(95));
     assertThat(cluster.nodes)
         .as("a poll does not raise the fetch rate")
         .allMatch(node -> node.a.demand.isEmpty());

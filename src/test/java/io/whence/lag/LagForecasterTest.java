@@ -68,10 +68,11 @@ class LagForecasterTest {
     return sum(group).add(Lags.lookup(0), lag);
   }
 
-  private TopicLagSum sum(String group) {
+  private TopicPoll sum(String group) {
     var key = new LagForecaster.Key(group, "t", IsolationLevel.READ_UNCOMMITTED);
-    var context = new TopicLagSum.Context(forecaster, forecaster, new AbortedTails(1), nowMs);
-    return new TopicLagSum(context, key, allowedMs, Retention.UNKNOWN, assigned);
+    var context = new TopicSampler.Context(forecaster, new AbortedTails(1), nowMs);
+    return new TopicPoll(
+        context, new TopicSampler.Subject(key, allowedMs, Retention.UNKNOWN, assigned));
   }
 
   /** Returns the trends of the next polls, which are 30 seconds apart. */
@@ -208,7 +209,7 @@ class LagForecasterTest {
   private LagForecast pollTopic(int polls, IntToLongFunction... backlogsBySecond) {
     LagForecast forecast = LagForecast.UNKNOWN;
     for (int second = 0; second < 30 * polls; second += 30, nowMs += 30_000) {
-      TopicLagSum sum = sum("g");
+      TopicPoll sum = sum("g");
       var bounds = new LogBounds(0, 2_000_000 + 100L * second);
       for (int partition = 0; partition < backlogsBySecond.length; partition++) {
         long backlog = backlogsBySecond[partition].applyAsLong(second);
@@ -219,7 +220,7 @@ class LagForecasterTest {
                 LagStatus.BEHIND, offset, bounds, new UnreadRecords(backlog, next, nowMs), nowMs);
         var unused = sum.add(Lags.lookup(partition), lag);
       }
-      forecast = sum.finish(true).forecast();
+      forecast = sum.finish().orElseThrow().forecast();
     }
     return forecast;
   }
@@ -413,7 +414,7 @@ class LagForecasterTest {
 
   private static LagForecast forecast(LagTrend trend, long catchUpMs) {
     OptionalLong catchUp = catchUpMs < 0 ? OptionalLong.empty() : OptionalLong.of(catchUpMs);
-    return new LagForecast(trend, OptionalLong.empty(), catchUp, OptionalLong.empty());
+    return new LagForecast(trend, OptionalLong.empty(), catchUp, RetentionMargin.NONE);
   }
 
   @Test

@@ -25,13 +25,14 @@ class LagRulesTest {
   private LagStatus status = LagStatus.BEHIND;
   private long end = 100;
 
-  private Map<LagRule, Boolean> after(int minutes) {
-    Map<LagRule, Boolean> verdicts = Map.of();
+  private Map<LagRule, Verdict> after(int minutes) {
+    Map<LagRule, Verdict> verdicts = Map.of();
     for (int i = 0; i < 2 * minutes; i++, nowMs += 30_000) {
-      var context = new TopicLagSum.Context(polls, polls, new AbortedTails(1), nowMs);
+      var context = new TopicSampler.Context(polls, new AbortedTails(1), nowMs);
       var key = new LagForecaster.Key("g", "t", IsolationLevel.READ_UNCOMMITTED);
       var retention = Retention.of(Map.of("retention.ms", "14400000"));
-      var sum = new TopicLagSum(context, key, allowedMs, retention, assignments);
+      var sum =
+          new TopicPoll(context, new TopicSampler.Subject(key, allowedMs, retention, assignments));
       var unread = new UnreadRecords(end, new RecordStamp(0, T, TimestampType.CREATE_TIME, 0), T);
       var bounds = new LogBounds(status == LagStatus.BELOW_START ? end : 0, end);
       var lag =
@@ -44,20 +45,21 @@ class LagRulesTest {
                   nowMs)
               : new PartitionLag(status, -1, bounds, UnreadRecords.NONE, nowMs);
       var unused = sum.add(Lags.lookup(0), lag);
-      var unusedSum = sum.finish(true);
-      verdicts = sum.conclude().verdicts();
+      verdicts = sum.finish().map(TopicLag::verdicts).orElse(Map.of());
     }
     return verdicts;
   }
 
   private Set<LagRule> violatedAfter(int minutes) {
-    return Maps.filterValues(after(minutes), violated -> violated).keySet();
+    return Maps.filterValues(after(minutes), Verdict.VIOLATED::equals).keySet();
   }
 
   @Test
   void recordsWaitAtStartup_verdictIsUnknownUntilTheAllowedDelay() {
     allowedMs = 45 * 60_000;
-    assertThat(after(45)).doesNotContainKeys(LagRule.STALLED, LagRule.STOPPED);
+    assertThat(after(45))
+        .containsEntry(LagRule.STALLED, Verdict.UNKNOWN)
+        .containsEntry(LagRule.STOPPED, Verdict.UNKNOWN);
     assertThat(violatedAfter(1)).containsExactly(LagRule.STALLED);
     assignments = NO_MEMBERS;
     assertThat(violatedAfter(9)).containsExactly(LagRule.STALLED);
@@ -101,7 +103,7 @@ class LagRulesTest {
   @Test
   void partitionWithoutCommit_countsOnlyNewRecords() {
     status = LagStatus.NO_OFFSET;
-    assertThat(after(60)).containsEntry(LagRule.NO_COMMIT, false);
+    assertThat(after(60)).containsEntry(LagRule.NO_COMMIT, Verdict.SATISFIED);
     end++;
     assertThat(violatedAfter(10)).isEmpty();
     assertThat(violatedAfter(1)).containsExactly(LagRule.NO_COMMIT);

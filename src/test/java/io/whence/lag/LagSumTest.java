@@ -83,7 +83,8 @@ class LagSumTest {
   @Test
   void assignedPartitionWithBacklogAndNoCommit_catchUpTimeIsUnknown() {
     OptionalLong ms = OptionalLong.of(51_000);
-    LagForecast catchingUp = new LagForecast(LagTrend.CATCHING_UP, ms, ms, ms);
+    LagForecast catchingUp =
+        new LagForecast(LagTrend.CATCHING_UP, ms, ms, RetentionMargin.of(ms.getAsLong()));
     sum.add(behind(LagStatus.BEHIND, 90, new LogBounds(0, 100), 900, 950), catchingUp, true);
     sum.add(withoutCommit(0), LagForecast.UNKNOWN, true);
     sum.add(withoutCommit(7), LagForecast.UNKNOWN, false);
@@ -91,7 +92,7 @@ class LagSumTest {
 
     sum.add(withoutCommit(2_220), LagForecast.UNKNOWN, true);
 
-    assertThat(sum.forecast()).isEqualTo(LagForecast.UNKNOWN.withRetentionMarginMs(ms));
+    assertThat(sum.forecast()).isEqualTo(LagForecast.UNKNOWN.withMargin(catchingUp.margin()));
   }
 
   private static PartitionLag withoutCommit(long backlog) {

@@ -36,7 +36,7 @@ class LagSurveyTest {
   private static final TopicId EARLIER = new TopicId(new UUID(0, 2));
   private static final LagForecast CAUGHT_UP =
       new LagForecast(
-          LagTrend.UNKNOWN, OptionalLong.empty(), OptionalLong.of(0), OptionalLong.empty());
+          LagTrend.UNKNOWN, OptionalLong.empty(), OptionalLong.of(0), RetentionMargin.NONE);
 
   @TempDir Path directory;
   private final FixedLogs logs = new FixedLogs();
@@ -94,7 +94,7 @@ class LagSurveyTest {
         .containsExactly(
             Lags.of("a", "events", 2, 2, -1),
             Lags.of("a", "orders", 3, 3, NOW_MS - 80),
-            Lags.of("b", "orders", 0, 0, 0, CAUGHT_UP, new TopicLag.Assignment(0, 0, 0)));
+            Lags.of("b", "orders", 0, 0, 0, CAUGHT_UP, Lags.assignment(0, 0, 0)));
     assertThat(found)
         .isEqualTo(new LagPollResult(found.lags(), 1, 0, 0, PollTotals.NO_TIMESTAMP_MESSAGE));
   }

@@ -1,5 +1,6 @@
 package io.whence.lag;
 
+import com.google.common.collect.Maps;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.lookup.PeerViews;
@@ -10,6 +11,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,14 +31,7 @@ public final class Lags {
 
   /** Returns the lag of a group without members, a forecast or verdicts. */
   public static TopicLag of(String group, String topic, long offsets, long records, long timeMs) {
-    return of(
-        group,
-        topic,
-        offsets,
-        records,
-        timeMs,
-        LagForecast.UNKNOWN,
-        new TopicLag.Assignment(0, 0, 0));
+    return of(group, topic, offsets, records, timeMs, LagForecast.UNKNOWN, assignment(0, 0, 0));
   }
 
   public static TopicLag of(
@@ -46,10 +42,31 @@ public final class Lags {
       long timeMs,
       LagForecast forecast,
       TopicLag.Assignment assignment) {
-    return new TopicLag(group, topic, offsets, records, timeMs, forecast, assignment, Map.of());
+    return new TopicLag(
+        group,
+        topic,
+        known(offsets),
+        known(records),
+        known(timeMs),
+        forecast,
+        assignment,
+        orUnknown(Map.of()));
   }
 
-  public static TopicLag withVerdicts(TopicLag lag, Map<LagRule, Boolean> verdicts) {
+  public static TopicLag.Assignment assignment(int partitions, int uncommitted, long backlog) {
+    return new TopicLag.Assignment(known(partitions), uncommitted, backlog);
+  }
+
+  private static OptionalLong known(long value) {
+    return value < 0 ? OptionalLong.empty() : OptionalLong.of(value);
+  }
+
+  private static Map<LagRule, Verdict> orUnknown(Map<LagRule, Verdict> verdicts) {
+    return Maps.toMap(
+        List.of(LagRule.values()), rule -> verdicts.getOrDefault(rule, Verdict.UNKNOWN));
+  }
+
+  public static TopicLag withVerdicts(TopicLag lag, Map<LagRule, Verdict> verdicts) {
     return new TopicLag(
         lag.group(),
         lag.topic(),
@@ -58,7 +75,7 @@ public final class Lags {
         lag.timeLagMs(),
         lag.forecast(),
         lag.assignment(),
-        verdicts);
+        orUnknown(verdicts));
   }
 
   public static List<TopicLag> withoutVerdicts(LagPollResult result) {
@@ -73,7 +90,7 @@ public final class Lags {
   /** Returns the assignments of one member that holds a whole topic. */
   static Assignments holding(String topic, int partitions) {
     return new Assignments(
-        1,
+        OptionalInt.of(1),
         IntStream.range(0, partitions)
             .mapToObj(each -> new TopicPartition(topic, each))
             .collect(Collectors.toSet()),

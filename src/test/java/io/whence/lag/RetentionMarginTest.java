@@ -107,16 +107,13 @@ class RetentionMarginTest {
 
   @Test
   void unknownMarginOfOneTopic_hidesALongMarginOfAnotherButNotARisk() {
-    LagForecast unknown = LagForecast.UNKNOWN.withRetentionMarginMs(LagForecast.UNKNOWN_MARGIN);
+    LagForecast unknown = LagForecast.UNKNOWN.withMargin(RetentionMargin.UNKNOWN);
     assertThat(
             unknown
-                .worst(unknown.withRetentionMarginMs(OptionalLong.of(168 * HOUR_MS)))
+                .worst(unknown.withMargin(RetentionMargin.of(168 * HOUR_MS)))
                 .retentionMarginMs())
         .isEmpty();
-    assertThat(
-            unknown
-                .worst(unknown.withRetentionMarginMs(OptionalLong.of(HOUR_MS)))
-                .retentionMarginMs())
+    assertThat(unknown.worst(unknown.withMargin(RetentionMargin.of(HOUR_MS))).retentionMarginMs())
         .hasValue(HOUR_MS);
   }
 

@@ -4,6 +4,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.UnreadRecords;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** The lag state of one run of a server, for one group on a {@link SimulatedTopic}. */
 final class SimulatedServer {
@@ -21,31 +22,39 @@ final class SimulatedServer {
   }
 
   TopicLag poll(long nowMs, Assignments assignments) {
-    TopicLagSum sum = sample(polls, nowMs, assignments);
+    var sum =
+        new TopicPoll(new TopicSampler.Context(polls, abortedTails, nowMs), subject(assignments));
+    addPartitions(sum::add, nowMs, assignments);
+    TopicLag lag = sum.finish().orElseThrow();
     for (LagLookup lookup : sum.possiblyAborted()) {
       abortedTails.add(lookup.partition(), topic.lag(lookup.partition().partition(), true));
     }
-    return sum.conclude();
+    return lag;
   }
 
   void call(long nowMs, Assignments assignments) {
-    var unused = sample(calls, nowMs, assignments);
+    var sum =
+        new TopicCall(
+            new TopicSampler.Context(calls, abortedTails, nowMs), subject(assignments), polls);
+    addPartitions(sum::add, nowMs, assignments);
+    var unused = sum.finish(true);
   }
 
-  private TopicLagSum sample(LagForecaster samples, long nowMs, Assignments assignments) {
-    var context = new TopicLagSum.Context(samples, polls, abortedTails, nowMs);
+  private TopicSampler.Subject subject(Assignments assignments) {
     var key = new LagForecaster.Key(scenario.name(), "t", IsolationLevel.READ_UNCOMMITTED);
-    var sum = new TopicLagSum(context, key, scenario.allowedMs(), retention, assignments);
+    return new TopicSampler.Subject(key, scenario.allowedMs(), retention, assignments);
+  }
+
+  private void addPartitions(
+      BiConsumer<LagLookup, PartitionLag> sum, long nowMs, Assignments assignments) {
     for (int partition = 0; partition < scenario.partitions(); partition++) {
-      var unused = sum.add(Lags.lookup(partition), topic.lag(partition, false));
+      sum.accept(Lags.lookup(partition), topic.lag(partition, false));
     }
-    if (scenario.kind() == Scenario.Kind.IDLE_WITHOUT_COMMIT && assignments.memberCount() > 0) {
+    if (scenario.kind() == Scenario.Kind.IDLE_WITHOUT_COMMIT && assignments.mayHaveMembers()) {
       var idle =
           new PartitionLag(
               LagStatus.NO_OFFSET, -1, new LogBounds(0, 500), UnreadRecords.NONE, nowMs);
-      var unused = sum.add(Lags.lookup(scenario.partitions()), idle);
+      sum.accept(Lags.lookup(scenario.partitions()), idle);
     }
-    var unused = sum.finish(true);
-    return sum;
   }
 }

@@ -11,7 +11,9 @@ import io.whence.lag.LagPollResult;
 import io.whence.lag.LagRule;
 import io.whence.lag.LagTrend;
 import io.whence.lag.Lags;
+import io.whence.lag.RetentionMargin;
 import io.whence.lag.TopicLag;
+import io.whence.lag.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +60,9 @@ class LagGaugesTest {
 
   private static TopicLag lagWithForecast(
       String group, LagTrend trend, OptionalLong catchUpMs, long marginMs) {
-    var forecast = new LagForecast(trend, OptionalLong.of(1), catchUpMs, OptionalLong.of(marginMs));
-    return Lags.of(group, "t", 5, 5, 1, forecast, new TopicLag.Assignment(2, 0, 0));
+    var forecast =
+        new LagForecast(trend, OptionalLong.of(1), catchUpMs, RetentionMargin.of(marginMs));
+    return Lags.of(group, "t", 5, 5, 1, forecast, Lags.assignment(2, 0, 0));
   }
 
   @Test
@@ -72,7 +75,7 @@ class LagGaugesTest {
         lagWithForecast("b", LagTrend.CATCHING_UP, OptionalLong.of(90_000), 7_000),
         lagWithForecast("c", LagTrend.STALLED, OptionalLong.empty(), 3_000),
         lagWithForecast("d", LagTrend.CATCHING_UP, OptionalLong.of(1), 2_000),
-        Lags.of("e", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(3, 3, 40)));
+        Lags.of("e", "t", -1, -1, -1, LagForecast.UNKNOWN, Lags.assignment(3, 3, 40)));
 
     String other = "_other/_other";
     assertThat(values("whence.group.lag.trend")).isEqualTo(Map.of("b/t", 1.0, other, 4.0));
@@ -90,9 +93,11 @@ class LagGaugesTest {
     update(
         new LagGauges("prod", 1, registry),
         Lags.withVerdicts(
-            lag("a", "t", 1, 1), Map.of(LagRule.STALLED, true, LagRule.BEHIND, false)),
+            lag("a", "t", 1, 1),
+            Map.of(LagRule.STALLED, Verdict.VIOLATED, LagRule.BEHIND, Verdict.SATISFIED)),
         Lags.withVerdicts(
-            lag("b", "t", 1, 1), Map.of(LagRule.GROWING, false, LagRule.BEHIND, false)));
+            lag("b", "t", 1, 1),
+            Map.of(LagRule.GROWING, Verdict.SATISFIED, LagRule.BEHIND, Verdict.SATISFIED)));
 
     assertThat(registry.get("whence.group.lag.violated").gauges())
         .extracting(gauge -> gauge.getId().getTag("rule") + "=" + gauge.value())
@@ -141,7 +146,7 @@ class LagGaugesTest {
     update(
         new LagGauges("prod", 1, registry),
         lagWithForecast("a", LagTrend.CATCHING_UP, OptionalLong.of(51_000), 1),
-        Lags.of("b", "t", -1, -1, -1, LagForecast.UNKNOWN, new TopicLag.Assignment(1, 1, 9)));
+        Lags.of("b", "t", -1, -1, -1, LagForecast.UNKNOWN, Lags.assignment(1, 1, 9)));
 
     assertThat(values("whence.group.lag.catch.up.seconds")).isEmpty();
   }

@@ -22,7 +22,9 @@ import io.whence.lag.LagPollResult;
 import io.whence.lag.LagRule;
 import io.whence.lag.LagTrend;
 import io.whence.lag.Lags;
+import io.whence.lag.RetentionMargin;
 import io.whence.lag.TopicLag;
+import io.whence.lag.Verdict;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.ops.CallMetrics;
@@ -272,11 +274,16 @@ class OperationsTest {
     Runnable unusedDownloads = kafkaMetrics.registerDownloadGauges("prod", Map::of);
     // A lag gauge is exported only while its value is known, so every value is set.
     OptionalLong ms = OptionalLong.of(1);
-    LagForecast forecast = new LagForecast(LagTrend.CATCHING_UP, ms, ms, ms);
-    TopicLag lag = Lags.of("g", "orders", 1, 1, 1, forecast, new TopicLag.Assignment(2, 1, 1));
+    LagForecast forecast =
+        new LagForecast(LagTrend.CATCHING_UP, ms, ms, RetentionMargin.of(ms.getAsLong()));
+    TopicLag lag = Lags.of("g", "orders", 1, 1, 1, forecast, Lags.assignment(2, 1, 1));
     LagPollResult poll =
         new LagPollResult(
-            List.of(Lags.withVerdicts(lag, Map.of(LagRule.STALLED, false))), 0, 0, 0, "");
+            List.of(Lags.withVerdicts(lag, Map.of(LagRule.STALLED, Verdict.SATISFIED))),
+            0,
+            0,
+            0,
+            "");
     kafkaMetrics.registerLagGauges("prod", 10, LagGauges.Selection.RECORD_TIME).update(poll, 1);
     kafkaMetrics.registerLagGauges("events", 10, LagGauges.Selection.EVENT_TIME).update(poll, 1);
   }

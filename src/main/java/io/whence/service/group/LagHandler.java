@@ -16,7 +16,7 @@ import io.whence.lag.LagReader;
 import io.whence.lag.LagStatus;
 import io.whence.lag.LagSum;
 import io.whence.lag.PartitionLag;
-import io.whence.lag.TopicLagSum;
+import io.whence.lag.TopicCall;
 import io.whence.log.LogSnapshot;
 import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
@@ -327,15 +327,15 @@ public final class LagHandler {
         GroupLag.Builder result) {
       Assignments assignments = selected.members().assignments();
       LagSum sum = new LagSum();
-      Map<String, TopicLagSum> topicSums = new TreeMap<>();
+      Map<String, TopicCall> topicSums = new TreeMap<>();
       Map<TopicPartition, LagForecast> forecasts = new HashMap<>();
       for (LagLookup lookup : selected.lookups()) {
         TopicPartition partition = lookup.partition();
         PartitionLagResult row = lagOrError(selected.name(), lookup, lags);
         statusCounts.merge(row.lag().status(), 1L, Long::sum);
-        TopicLagSum topicSum =
+        TopicCall topicSum =
             topicSums.computeIfAbsent(
-                partition.topic(), topic -> measurement.sum(selected.name(), topic, assignments));
+                partition.topic(), topic -> measurement.call(selected.name(), topic, assignments));
         // A partition requested twice has two results but counts once in the sum.
         LagForecast forecast = forecasts.get(partition);
         if (forecast == null) {
@@ -354,7 +354,7 @@ public final class LagHandler {
     }
 
     private List<LagSum> finish(
-        ExpandedQuery selected, Map<String, TopicLagSum> topicSums, GroupLag.Builder result) {
+        ExpandedQuery selected, Map<String, TopicCall> topicSums, GroupLag.Builder result) {
       List<LagSum> totals = new ArrayList<>();
       topicSums.forEach(
           (topic, topicSum) -> {

@@ -15,6 +15,7 @@ import static io.whence.v1.LagHealth.LAG_HEALTH_STOPPED;
 import static io.whence.v1.LagHealth.LAG_HEALTH_STUCK;
 import static io.whence.v1.LagHealth.LAG_HEALTH_UNSPECIFIED;
 
+import io.whence.lag.LagConditions;
 import io.whence.lag.LagForecast;
 import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
@@ -78,7 +79,7 @@ final class LagHealths {
     boolean keepsUp = row.hasCatchUpMs() && row.getCatchUpMs() == 0;
     if (!keepsUp
         && row.hasRetentionMarginMs()
-        && row.getRetentionMarginMs() < Math.min(LagForecast.AT_RISK_MS, row.getStalenessMs())) {
+        && LagConditions.isAtRisk(row.getRetentionMarginMs(), row.getStalenessMs())) {
       return LAG_HEALTH_DATA_AT_RISK;
     }
     boolean isRecent =

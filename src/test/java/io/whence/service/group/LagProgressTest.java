@@ -13,6 +13,7 @@ import io.whence.lag.LagPollResult;
 import io.whence.lag.LagRule;
 import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
+import io.whence.lag.Verdict;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.remote.FakeBrokers;
@@ -137,7 +138,7 @@ class LagProgressTest {
     clock.advance(2_000);
 
     assertThat(call().getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_STALLED);
-    assertThat(poll().lags().get(0).verdicts()).containsEntry(LagRule.STOPPED, true);
+    assertThat(poll().lags().get(0).verdicts()).containsEntry(LagRule.STOPPED, Verdict.VIOLATED);
   }
 
   @Test
@@ -210,7 +211,9 @@ class LagProgressTest {
     List<TopicLag> lags = poll().lags();
 
     assertThat(broker.fetchedBytes).isZero();
-    assertThat(lags).hasSize(18).allMatch(lag -> lag.timeLagMs() == 4_000 + lag.offsetLag());
+    assertThat(lags)
+        .hasSize(18)
+        .allMatch(lag -> lag.timeLagMs().orElseThrow() == 4_000 + lag.offsetLag().orElseThrow());
     assertThat(source.requestedIndexes).isEmpty();
   }
 
@@ -220,6 +223,6 @@ class LagProgressTest {
     commit("g", 1, 400);
     broker.scanBytes = 0;
 
-    assertThat(poll().lags().get(0).timeLagMsIfKnown()).isEmpty();
+    assertThat(poll().lags().get(0).timeLagMs()).isEmpty();
   }
 }
