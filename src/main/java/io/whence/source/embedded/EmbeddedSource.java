@@ -16,6 +16,7 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.FirstFailure;
 import io.whence.source.InternalTopic;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceKind;
@@ -243,7 +244,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   private Map<TopicPartition, Long> closeLogs() throws IOException {
     Map<TopicPartition, Long> highWatermarks = new TreeMap<>(Maintenance.BY_TOPIC_AND_PARTITION);
-    InParallel.forEach(logs(), logLifecycleExecutor, PartitionLog::close);
+    FirstFailure.runInParallel(logs(), logLifecycleExecutor, PartitionLog::close);
     for (PartitionLog log : logs()) {
       highWatermarks.put(log.partition(), log.snapshot().highWatermark());
     }

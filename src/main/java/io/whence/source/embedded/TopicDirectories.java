@@ -10,6 +10,7 @@ import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicId;
 import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;
+import io.whence.source.FirstFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ final class TopicDirectories {
     LogConfig config = configOf(entry);
     Map<Integer, PartitionLog> logs = new ConcurrentSkipListMap<>();
     try {
-      InParallel.forEach(
+      FirstFailure.runInParallel(
           partitions(entry),
           openExecutor,
           partition -> logs.put(partition.partition(), openLog(entry, partition, config)));

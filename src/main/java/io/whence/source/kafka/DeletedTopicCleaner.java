@@ -1,7 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.model.TopicId;
-import io.whence.source.kafka.admin.FirstFailure;
+import io.whence.source.FirstFailure;
 import io.whence.source.kafka.replica.ReplicaDirectories;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.whence.log.file.StorageFailures;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.admin.FirstFailure;
+import io.whence.source.FirstFailure;
 import io.whence.source.kafka.admin.KafkaAdmin;
 import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.replica.FollowedPartition;

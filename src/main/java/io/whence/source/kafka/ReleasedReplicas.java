@@ -2,7 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.admin.FirstFailure;
+import io.whence.source.FirstFailure;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.Follower;
 import java.io.IOException;

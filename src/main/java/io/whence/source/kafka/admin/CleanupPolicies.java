@@ -3,6 +3,7 @@ package io.whence.source.kafka.admin;
 import io.whence.kafka.AdminResults;
 import io.whence.kafka.KafkaFailureText;
 import io.whence.model.TopicId;
+import io.whence.source.FirstFailure;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.whence.source.embedded;
+package io.whence.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class InParallelTest {
+class FirstFailureTest {
   private final ExecutorService executor = Executors.newFixedThreadPool(2);
   private final Set<Integer> finishedItems = ConcurrentHashMap.newKeySet();
 
@@ -26,20 +26,21 @@ class InParallelTest {
   }
 
   @Test
-  void forEach_oneTaskFails_throwsOnlyAfterOtherTasksFinish() {
+  void runInParallel_oneTaskFails_throwsOnlyAfterOtherTasksFinish() {
     CountDownLatch failed = new CountDownLatch(1);
     assertThatThrownBy(
-            () -> InParallel.forEach(List.of(1, 2, 3), executor, item -> work(item, failed)))
+            () ->
+                FirstFailure.runInParallel(List.of(1, 2, 3), executor, item -> work(item, failed)))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("broken");
     assertThat(finishedItems).containsExactlyInAnyOrder(2, 3);
   }
 
   @Test
-  void forEach_severalTasksFail_throwsFirstFailureWithOthersSuppressed() {
+  void runInParallel_severalTasksFail_throwsFirstFailureWithOthersSuppressed() {
     assertThatThrownBy(
             () ->
-                InParallel.forEach(
+                FirstFailure.runInParallel(
                     List.of(1, 2),
                     executor,
                     item -> {
@@ -51,9 +52,9 @@ class InParallelTest {
   }
 
   @Test
-  void forEach_executorIsShutDown_throwsRejectedExecution() {
+  void runInParallel_executorIsShutDown_throwsRejectedExecution() {
     executor.shutdown();
-    assertThatThrownBy(() -> InParallel.forEach(List.of(1), executor, finishedItems::add))
+    assertThatThrownBy(() -> FirstFailure.runInParallel(List.of(1), executor, finishedItems::add))
         .isInstanceOf(RejectedExecutionException.class);
     assertThat(finishedItems).isEmpty();
   }
