@@ -263,8 +263,9 @@ class KafkaLogEndProcessIT {
         assertThat(lag.getStatus())
             .as("%s", lag)
             .isIn(LagStatus.LAG_STATUS_CAUGHT_UP, LagStatus.LAG_STATUS_BEHIND);
-        assertThat(lag.getRecordLag()).isNotNegative();
-        assertThat(lag.getOffsetLag()).isNotNegative();
+        assertThat(lag.getRecordLag()).isBetween(0L, lag.getOffsetLag());
+        assertThat(lag.getOffsetLag())
+            .isEqualTo(lag.getBounds().getEndOffset() - lag.getCommittedOffset());
       }
     } finally {
       ended.set(true);

@@ -284,7 +284,8 @@ class LagHandlerTest {
     for (int i = 0; i < 10_000; i++) {
       PartitionLag lag = groupLag(query("g", topic("orders", 0))).getPartitions(0);
       assertThat(lag.getStatus()).isIn(LagStatus.LAG_STATUS_CAUGHT_UP, LagStatus.LAG_STATUS_BEHIND);
-      assertThat(lag.getOffsetLag()).isNotNegative();
+      assertThat(lag.getOffsetLag())
+          .isEqualTo(lag.getBounds().getEndOffset() - lag.getCommittedOffset());
       assertThat(lag.getRecordLag()).isEqualTo(lag.getOffsetLag());
     }
     stop.set(true);
