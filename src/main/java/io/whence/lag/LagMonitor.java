@@ -122,7 +122,7 @@ public final class LagMonitor {
       committed.ifPresent(
           offset -> SegmentAges.requestFromPeer(log, offset.nextOffset(), maxAgeMs));
       PartitionLag lag = LagReader.lag(committed, topicId, log, nowMs, view);
-      return monitor.segmentAges.addTo(lag, topic, log, maxAgeMs);
+      return monitor.segmentAges.addTo(lag, lookup.partition(), log, maxAgeMs);
     }
 
     public long allowedDelayMs(String group) {

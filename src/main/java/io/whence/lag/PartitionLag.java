@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param fetchError the error that prevented fetching the first unread record; null if there was
  *     none
  * @param segmentAgeMs an upper bound on the age by which retention judges the first unread record,
- *     from its neighbors; empty if they were not read
+ *     from its predecessor; empty if that was not read
  */
 public record PartitionLag(
     LagStatus status,

@@ -8,6 +8,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.reset.FixedLogs;
 import io.whence.resolve.WrittenLog;
+import io.whence.service.group.KnownGroups;
 import io.whence.source.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,9 +28,16 @@ class RetentionMarginTest {
   @TempDir Path directory;
   private long logStart;
   private long logBytes;
+  private LagMonitor monitor;
 
   /** Polls a group on a log that has one record for each age. */
   private OptionalLong margin(Map<String, String> config, long committed, int... hoursAgo)
+      throws IOException {
+    monitor = new LagMonitor(() -> Instant.ofEpochMilli(NOW_MS), AllowedDelays.DEFAULT);
+    return pollAgain(config, committed, hoursAgo);
+  }
+
+  private OptionalLong pollAgain(Map<String, String> config, long committed, int... hoursAgo)
       throws IOException {
     StringJoiner records = new StringJoiner("|");
     for (int offset = 0; offset < hoursAgo.length; offset++) {
@@ -47,7 +55,7 @@ class RetentionMarginTest {
       logBytes = log.log().sizeBytes();
       source.put(new TopicPartition("t", 0), log.log(), null);
       var group = Commits.group("g", Map.of("t", Map.of(0, Commits.offset(committed))));
-      var survey = Lags.survey(source, () -> Instant.ofEpochMilli(NOW_MS), group);
+      var survey = Lags.survey(source, monitor, new KnownGroups(group));
       return survey.poll(Cancellation.NONE).lags().get(0).forecast().retentionMarginMs();
     }
   }
@@ -61,10 +69,22 @@ class RetentionMarginTest {
   }
 
   @Test
-  void lateRecord_livesAsLongAsItsNeighbors() throws IOException {
+  void lateRecord_livesAsLongAsItsPredecessor() throws IOException {
     assertThat(margin(ONE_DAY, 1, 1, 48)).hasValue(23 * HOUR_MS);
     assertThat(margin(ONE_DAY, 1, 1, 20)).hasValue(23 * HOUR_MS);
-    assertThat(margin(ONE_DAY, 0, 48, 1)).hasValue(23 * HOUR_MS);
+  }
+
+  @Test
+  void expiredRecordBeforeANewOne_hasNoTimeLeft() throws IOException {
+    assertThat(margin(ONE_DAY, 1, 26, 25, 0)).hasValue(0);
+    assertThat(margin(ONE_DAY, 0, 48, 1)).hasValue(0);
+  }
+
+  @Test
+  void predecessorIsDeleted_lateRecordHasNoTimeLeft() throws IOException {
+    assertThat(margin(ONE_DAY, 1, 1, 48)).hasValue(23 * HOUR_MS);
+    logStart = 1;
+    assertThat(pollAgain(ONE_DAY, 1, 1, 48)).hasValue(0);
   }
 
   @Test
