@@ -1,5 +1,6 @@
 package io.whence.commit.kafka;
 
+import com.google.common.collect.Lists;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.GroupKind;
 import io.whence.commit.Membership;
@@ -23,6 +24,7 @@ import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
@@ -86,25 +88,58 @@ final class GroupDescriber {
     if (names.isEmpty()) {
       return Uni.createFrom().item(names);
     }
-    return AdminCalls.send(
-            wait, deadline, () -> api.apply(names), futures -> futures.values().stream())
-        .map(responses -> read(responses, convert));
+    return describeBatches(List.of(names), api, convert)
+        .replaceWith(
+            () ->
+                names.stream()
+                    .filter(name -> !memberships.containsKey(name) && !failures.containsKey(name))
+                    .toList());
   }
 
+  /**
+   * If the admin client cannot parse one group, it fails all groups in that broker's response.
+   * Those are halved and described again until the faulty groups are alone.
+   */
+  private <D> Uni<Void> describeBatches(
+      List<List<String>> batches,
+      Function<List<String>, Map<String, KafkaFuture<D>>> api,
+      Function<D, Membership> convert) {
+    if (batches.isEmpty()) {
+      return Uni.createFrom().voidItem();
+    }
+    return AdminCalls.send(
+            wait,
+            deadline,
+            () -> batches.stream().map(api).toList(),
+            sent -> sent.stream().flatMap(batch -> batch.values().stream()))
+        .map(sent -> sent.stream().flatMap(batch -> halves(read(batch, convert)).stream()).toList())
+        .chain(halves -> describeBatches(halves, api, convert));
+  }
+
+  private static List<List<String>> halves(List<String> suspects) {
+    return suspects.size() < 2 ? List.of() : Lists.partition(suspects, (suspects.size() + 1) / 2);
+  }
+
+  /** Stores the results, and returns the groups whose failure another group may have caused. */
   private <D> List<String> read(
       Map<String, KafkaFuture<D>> responses, Function<D, Membership> convert) {
-    List<String> notFound = new ArrayList<>();
+    List<String> suspects = new ArrayList<>();
     responses.forEach(
         (name, response) -> {
+          failures.remove(name);
           try {
             memberships.put(name, convert.apply(AdminFutures.result(response)));
           } catch (GroupIdNotFoundException | UnsupportedVersionException e) {
-            notFound.add(name);
+            // The group may have another type.
           } catch (RuntimeException e) {
-            failures.put(name, explain(name, e));
+            RuntimeException failure = explain(name, e);
+            failures.put(name, failure);
+            if (!(failure instanceof ApiException || failure instanceof WhenceException)) {
+              suspects.add(name);
+            }
           }
         });
-    return notFound;
+    return suspects;
   }
 
   private static RuntimeException explain(String group, RuntimeException failure) {

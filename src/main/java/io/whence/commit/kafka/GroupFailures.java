@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.protocol.types.SchemaException;
 
 /**
  * Converts Kafka's exceptions to the errors that Whence returns to its clients. Each error message
@@ -29,6 +31,23 @@ final class GroupFailures {
     return quotaAdvice(KafkaErrors.cause(failure), group)
         .map(advice -> error.reworded("group '" + group + "': " + advice, error.metadata()))
         .orElse(error);
+  }
+
+  /** Returns the error for a group whose members could not be described. */
+  WhenceException ofDescription(Throwable failure, String group) {
+    WhenceException error = ofGroup(failure, group);
+    Throwable cause = KafkaErrors.cause(failure);
+    String advice;
+    if (cause instanceof TopicAuthorizationException) {
+      advice =
+          "it reads a topic that Whence may not describe, so Kafka hides its members; grant Describe on every topic that the group reads";
+    } else if (cause instanceof SchemaException) {
+      advice =
+          "a member's assignment is not in the consumer protocol's format; fix or upgrade the group's client library";
+    } else {
+      return error;
+    }
+    return error.reworded("group '" + group + "': " + advice, error.metadata());
   }
 
   /** Returns the error for a commit whose outcome is unknown. */

@@ -315,7 +315,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
                   try {
                     return Optional.of(described.membership(name));
                   } catch (RuntimeException e) {
-                    throw failures.ofGroup(e, name);
+                    throw failures.ofDescription(e, name);
                   }
                 });
   }

@@ -13,13 +13,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitResult;
+import io.whence.commit.DescribedGroups;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
+import io.whence.commit.Membership;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.testkit.KafkaAcls;
 import io.whence.testkit.Tags;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +35,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -162,6 +167,39 @@ class KafkaGroupAclIT {
         .extracting(Group::name)
         .contains("open")
         .doesNotContain(DENIED_GROUP);
+  }
+
+  @Test
+  void consumerProtocolGroupReadsAHiddenTopic_errorNamesTheTopicAcl() throws Exception {
+    KafkaGroupOffsets offsets = cluster.open();
+    cluster.createTopic("hidden");
+    try (var consumer =
+        cluster.consumer(
+            "mixed", Map.of("group.protocol", "consumer", "group.instance.id", "static"))) {
+      consumer.subscribe(List.of(Writes.TOPIC, "hidden"));
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> {
+                consumer.poll(Duration.ofMillis(100));
+                return consumer.assignment().size() == 2 * GroupBroker.PARTITIONS;
+              });
+    }
+    // The static member keeps its assignment after it has closed.
+    KafkaAcls.create(
+        cluster.admin,
+        List.of(denied(ResourceType.TOPIC, "hidden", PatternType.LITERAL, AclOperation.ALL)));
+
+    DescribedGroups described =
+        BrokerWait.block(
+            Cancellation.NONE, wait -> offsets.describe(List.of("mixed", "other"), wait));
+
+    assertThatThrownBy(() -> described.membership("mixed"))
+        .hasMessageContaining("grant Describe on every topic that the group reads")
+        .isInstanceOfSatisfying(
+            WhenceException.class,
+            e -> assertThat(e.reason()).isEqualTo(ErrorReason.NOT_AUTHORIZED));
+    assertThat(described.membership("other")).contains(Membership.ABSENT);
   }
 
   @Test

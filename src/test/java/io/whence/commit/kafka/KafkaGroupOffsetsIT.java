@@ -24,6 +24,7 @@ import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.CommittedOffset;
+import io.whence.commit.DescribedGroups;
 import io.whence.commit.Expected;
 import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
@@ -148,6 +149,30 @@ class KafkaGroupOffsetsIT {
   void groupWithoutCommits_isReportedAsNonexistent() {
     assertThat(offsets.group("nobody")).isEmpty();
     assertThat(membership("nobody")).isEqualTo(Membership.ABSENT);
+  }
+
+  @Test
+  void unparsableAssignments_failOnlyTheirOwnGroups() throws IOException {
+    List<String> names = IntStream.range(0, 12).mapToObj(i -> "parsed-" + i).toList();
+    Map<String, byte[]> faulty =
+        Map.of("parsed-3", new byte[] {0}, "parsed-8", new byte[] {0, 1, 0, 0, 0, 9});
+    try (var connection = new RawConnection(cluster.broker, "raw")) {
+      for (String name : names) {
+        connection.join(name, faulty.getOrDefault(name, new byte[0]));
+      }
+    }
+
+    DescribedGroups described =
+        BrokerWait.block(Cancellation.NONE, wait -> offsets.describe(names, wait));
+
+    for (String name : names) {
+      if (faulty.containsKey(name)) {
+        assertThatThrownBy(() -> described.membership(name))
+            .hasMessageContainingAll(name, "a member's assignment");
+      } else {
+        assertThat(described.membership(name).orElseThrow().members()).as(name).hasSize(1);
+      }
+    }
   }
 
   @Test

@@ -3,36 +3,27 @@ package io.whence.commit.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.KafkaBroker;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.Socket;
-import java.net.URI;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.awaitility.Awaitility;
 
 /** A member of a Streams group that sends the protocol's heartbeats without the Streams library. */
 final class StreamsMember implements AutoCloseable {
-  private static final ApiKeys API = ApiKeys.STREAMS_GROUP_HEARTBEAT;
+
   private static final short VERSION = 0;
 
-  private final Socket socket;
+  private final RawConnection connection;
   private final String group;
   private final String id = Uuid.randomUuid().toString();
   private int epoch;
 
   StreamsMember(KafkaBroker broker, String group) throws IOException {
-    URI address = URI.create("kafka://" + broker.bootstrapServers());
-    socket = new Socket(address.getHost(), address.getPort());
-    socket.setSoTimeout(60_000);
+    connection = new RawConnection(broker, "reader-of-" + group);
     this.group = group;
   }
 
@@ -72,19 +63,12 @@ final class StreamsMember implements AutoCloseable {
 
   private StreamsGroupHeartbeatResponseData send(StreamsGroupHeartbeatRequestData request)
       throws IOException {
-    RequestHeader header = new RequestHeader(API, VERSION, "reader-of-" + group, 0);
-    ByteBuffer bytes =
-        new StreamsGroupHeartbeatRequest(request, VERSION).serializeWithHeader(header);
-    ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + bytes.remaining());
-    socket.getOutputStream().write(frame.putInt(bytes.remaining()).put(bytes).array());
-    DataInputStream in = new DataInputStream(socket.getInputStream());
-    ByteBuffer response = ByteBuffer.wrap(in.readNBytes(in.readInt()));
     return (StreamsGroupHeartbeatResponseData)
-        AbstractResponse.parseResponse(response, header).data();
+        connection.send(new StreamsGroupHeartbeatRequest(request, VERSION));
   }
 
   @Override
   public void close() throws IOException {
-    socket.close();
+    connection.close();
   }
 }
