@@ -300,14 +300,20 @@ spec:
             summary: 'Kafka lost acknowledged records'
             description: '{{ $labels.instance }}: a leader of source {{ $labels.source }} truncated a partition.'
             runbook_url: 'docs/runbooks.md#whencekafkatruncated'
-        # The server evaluates the group rules of docs/lag.md. Each alert keeps the last verdict while a restarted
-        # server measures again, and its other series ends it when the group is deleted.
+        # The server evaluates the group rules of docs/lag.md. Each alert keeps the last verdict for as long as no
+        # server has a new one, as after a restart, and its other series ends it when the group is deleted.
         - record: job:whence_group_lag_violated:max
           expr: 'max by (namespace, job, source, group, topic, rule) (whence_group_lag_violated >= 0)'
+        - record: job:whence_group_lag_violated:last
+          expr: >-
+            job:whence_group_lag_violated:max
+            or max by (namespace, job, source, group, topic, rule) (last_over_time(job:whence_group_lag_violated:last{group!="_other"}[3h])) == 1
+            and ignoring (rule) (max by (namespace, job, source, group, topic) (whence_group_lag_offsets)
+            or max by (namespace, job, source, group, topic) (whence_group_lag_uncommitted_offsets))
         - alert: WhenceGroupBehind
           expr: >-
             max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_seconds[10m]))
-            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="behind"}[3h]) == 1
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:last{rule="behind"}[3h]) == 1
           for: 15m
           labels:
             severity: warning
@@ -318,7 +324,7 @@ spec:
         - alert: WhenceGroupHasNoCommit
           expr: >-
             max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_uncommitted_offsets[10m]))
-            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="no_commit"}[3h]) == 1
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:last{rule="no_commit"}[3h]) == 1
           for: 0m
           labels:
             severity: warning
@@ -329,7 +335,7 @@ spec:
         - alert: WhenceGroupStalled
           expr: >-
             max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m]))
-            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="stalled"}[3h]) == 1
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:last{rule="stalled"}[3h]) == 1
           for: 0m
           labels:
             severity: warning
@@ -340,7 +346,7 @@ spec:
         - alert: WhenceGroupStopped
           expr: >-
             max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m]))
-            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="stopped"}[3h]) == 1
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:last{rule="stopped"}[3h]) == 1
           for: 0m
           labels:
             severity: warning
@@ -351,7 +357,7 @@ spec:
         - alert: WhenceGroupLagGrows
           expr: >-
             max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m]))
-            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="growing"}[3h]) == 1
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:last{rule="growing"}[3h]) == 1
           for: 0m
           labels:
             severity: warning
@@ -361,8 +367,9 @@ spec:
             runbook_url: 'docs/runbooks.md#whencegrouplaggrows'
         - alert: WhenceGroupNearRetention
           expr: >-
-            min by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_retention_margin_seconds[10m]))
-            and ignoring (rule) last_over_time(job:whence_group_lag_violated:max{rule="near_retention"}[3h]) == 1
+            (min by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_retention_margin_seconds[10m]))
+            or 0 * max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_offsets[10m])))
+            and ignoring (rule) last_over_time(job:whence_group_lag_violated:last{rule="near_retention"}[3h]) == 1
           for: 5m
           labels:
             severity: warning

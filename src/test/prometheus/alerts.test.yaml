@@ -72,6 +72,22 @@ tests:
         eval_time: 110m
         exp_samples:
           - {labels: '{group="unknown"}', value: 1}
+  - name: restartedServerNeverGetsAVerdict_alertsLastUntilTheOffsetsAreDeleted
+    interval: 1m
+    input_series:
+      - {series: 'whence_group_lag_offsets{source="prod",group="evicted",topic="t"}', values: 9x500 stale}
+      - {series: 'whence_group_lag_retention_margin_seconds{source="prod",group="evicted",topic="t"}', values: 9x10 stale}
+      - {series: 'whence_group_lag_violated{source="prod",group="evicted",topic="t",rule="stalled"}', values: 1x10 stale}
+      - {series: 'whence_group_lag_violated{source="prod",group="evicted",topic="t",rule="near_retention"}', values: 1x10 stale}
+      - {series: 'whence_group_lag_offsets{source="prod",group="left",topic="t"}', values: 9x520}
+      - {series: 'whence_group_lag_violated{source="prod",group="left",topic="t",rule="stalled"}', values: 1x5 0x5 stale}
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing",source="prod"})
+        eval_time: 500m
+        exp_samples:
+          - {labels: '{alertname="WhenceGroupStalled",group="evicted"}', value: 1}
+          - {labels: '{alertname="WhenceGroupNearRetention",group="evicted"}', value: 1}
+      - {expr: 'ALERTS{source="prod"}', eval_time: 512m, exp_samples: []}
   - name: runawayDownload_addsUpPurposesExceptFollowing
     interval: 1m
     input_series:

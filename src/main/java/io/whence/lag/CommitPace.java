@@ -60,6 +60,10 @@ final class CommitPace {
     return sinceBacklogCommitMs(nowMs) >= Math.max(toleratedMs(), LATE_INTERVALS * intervalMs);
   }
 
+  boolean hasCommitted() {
+    return committedAtMs > 0;
+  }
+
   boolean isCommitting(long nowMs) {
     return nowMs - committedAtMs < Math.min(allowedMs, CommitSeries.PERIOD_MS);
   }

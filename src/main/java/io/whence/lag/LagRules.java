@@ -13,9 +13,21 @@ record LagRules(PollHistory.Poll poll, PollHistory history, long allowedMs) {
     Map<LagRule, Verdict> verdicts = new EnumMap<>(LagRule.class);
     for (LagRule rule : LagRule.values()) {
       boolean isDisabled = allowedMs == AllowedDelays.UNLIMITED && rule != LagRule.NEAR_RETENTION;
-      verdicts.put(rule, isDisabled || history.isMuted() ? Verdict.SATISFIED : evaluate(rule));
+      verdicts.put(rule, isDisabled ? Verdict.SATISFIED : unlessUnsubscribed(evaluate(rule)));
     }
     return verdicts;
+  }
+
+  /** Records that wait in a topic which the group may have left neither start nor end an alert. */
+  private Verdict unlessUnsubscribed(Verdict verdict) {
+    return switch (history.subscription()) {
+      case SUBSCRIBED -> verdict;
+      case LEFT -> Verdict.SATISFIED;
+      case UNCONFIRMED, UNEXPLAINED ->
+          verdict.worst(poll.commitOverdue()) == Verdict.SATISFIED
+              ? Verdict.SATISFIED
+              : Verdict.UNDECIDABLE;
+    };
   }
 
   private Verdict evaluate(LagRule rule) {

@@ -195,7 +195,11 @@ final class PartitionProgress {
 
   Observation.Idle idle() {
     return new Observation.Idle(
-        idleMs(), isIdleTimeExact(), isStuck(), LagConditions.isOverdue(idleMs(), topic));
+        idleMs(),
+        behind ? OptionalLong.of(latest.timeMs - idleMs()) : OptionalLong.empty(),
+        isIdleTimeExact(),
+        isStuck(),
+        LagConditions.isOverdue(idleMs(), topic));
   }
 
   /** Returns how long records are known to have waited with no commit. */

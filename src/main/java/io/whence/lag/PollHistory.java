@@ -18,6 +18,7 @@ final class PollHistory {
    * The observations of one poll.
    *
    * @param trend that of the topic's total lag
+   * @param hasCommitted whether any poll has seen a commit in the topic
    */
   record Poll(
       long timeMs,
@@ -25,8 +26,9 @@ final class PollHistory {
       LagSum sum,
       LagTrend trend,
       boolean isCommitting,
+      boolean hasCommitted,
       boolean hasMember,
-      boolean hasLeft) {
+      Subscription.State subscription) {
     /** Returns the worst verdict of any partition. That of a failed lookup is unknown. */
     Verdict worst(Function<Observation, Verdict> rule) {
       return partitions.stream().map(rule).reduce(failures(), Verdict::worst);
@@ -47,9 +49,15 @@ final class PollHistory {
     }
 
     private Verdict overdue(Observation partition) {
-      return partition.idle().isOverdue()
-          ? Verdict.VIOLATED
-          : Verdict.unknownIf(!partition.idle().isExact());
+      if (partition.idle().isOverdue()) {
+        return Verdict.VIOLATED;
+      }
+      if (!partition.idle().isExact()) {
+        return Verdict.UNKNOWN;
+      }
+      return partition.hasUncountedRecords() && !hasCommitted
+          ? Verdict.UNDECIDABLE
+          : Verdict.SATISFIED;
     }
   }
 
@@ -62,7 +70,7 @@ final class PollHistory {
   private long lagBeforeGrowth;
   private boolean wasOverdue;
   private boolean hasMember;
-  private boolean isMuted;
+  private Subscription.State subscription = Subscription.State.SUBSCRIBED;
 
   PollHistory(long observedFromMs, long nowMs) {
     this.observedFromMs = observedFromMs;
@@ -75,7 +83,16 @@ final class PollHistory {
     addGrowth(poll);
     addImprovement(poll);
     addMembership(poll);
-    isMuted = !subscribed.update(!poll.hasLeft, poll.timeMs);
+    addSubscription(poll);
+  }
+
+  private void addSubscription(Poll poll) {
+    boolean isAway =
+        poll.subscription == Subscription.State.LEFT
+            || poll.subscription == Subscription.State.UNEXPLAINED;
+    if (subscribed.update(!isAway, poll.timeMs) || isAway) {
+      subscription = poll.subscription;
+    }
   }
 
   private void addGrowth(Poll poll) {
@@ -141,8 +158,11 @@ final class PollHistory {
     return hasMember;
   }
 
-  /** A group that returns to a topic needs time for its first commit. */
-  boolean isMuted() {
-    return isMuted;
+  /**
+   * A return to the topic counts only after a delay, because the group needs time for its first
+   * commit.
+   */
+  Subscription.State subscription() {
+    return subscription;
   }
 }

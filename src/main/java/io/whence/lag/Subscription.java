@@ -1,26 +1,91 @@
 package io.whence.lag;
 
-/** Tracks whether a group has left a topic. Thread-safe. */
-final class Subscription {
-  private boolean unsubscribed;
-  private boolean wasStuck;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.List;
+import java.util.OptionalLong;
 
-  /**
-   * A topic that the group has left stays so while the group rebalances or is stopped. A member
-   * that was stuck has not left, but was evicted.
-   */
-  synchronized boolean isUnsubscribed(String topic, Assignments assignments) {
-    return !assignments.topics().contains(topic)
-        && !wasStuck
-        && (assignments.isComplete() || unsubscribed);
+/**
+ * Decides whether a group has left a topic, because Kafka does not report why a member is gone. The
+ * group has left once it has been stable without the topic for a minute, unless its members read
+ * different topics and the topic's last member left waiting records without a commit. Thread-safe.
+ */
+final class Subscription {
+  /** A group is also stable, for a few seconds, between the rounds of a cooperative rebalance. */
+  private static final long CONFIRMATION_MS = 60_000;
+
+  enum State {
+    /** The group reads the topic, or should. */
+    SUBSCRIBED,
+    /** No member holds the topic, and there are too few recent samples to say more. */
+    UNCONFIRMED,
+    /** The topic lost its members before the first sample, on purpose or not. */
+    UNEXPLAINED,
+    LEFT
   }
 
-  synchronized void add(String topic, Assignments assignments, boolean isStuck) {
-    wasStuck = isStuck && (wasStuck || assignments.topics().contains(topic));
-    unsubscribed = isUnsubscribed(topic, assignments);
+  @GuardedBy("this")
+  private final Hold omitted;
+
+  /** The last sample in which a member held the topic. */
+  @GuardedBy("this")
+  private OptionalLong heldAtMs = OptionalLong.empty();
+
+  @GuardedBy("this")
+  private boolean hadOtherMembers;
+
+  @GuardedBy("this")
+  private boolean leftRecordsWaiting;
+
+  @GuardedBy("this")
+  private boolean wasOmitted;
+
+  /** Stays set while the group rebalances or is stopped. */
+  @GuardedBy("this")
+  private boolean isConfirmed;
+
+  /** A short allowed delay shortens the confirmation, so that it ends before an alert can start. */
+  Subscription(long toleratedMs) {
+    omitted = Hold.elapsed(Math.min(CONFIRMATION_MS, toleratedMs));
+  }
+
+  /** Adds a sample. {@code isComplete} is false if some of the topic's partitions are missing. */
+  synchronized void add(
+      String topic,
+      Assignments assignments,
+      List<Observation> partitions,
+      boolean isComplete,
+      long nowMs) {
+    if (assignments.topics().contains(topic)) {
+      heldAtMs = OptionalLong.of(nowMs);
+      hadOtherMembers = !assignments.commonTopics().contains(topic);
+      isConfirmed = false;
+    }
+    if (hadOtherMembers) {
+      long lastHeldMs = heldAtMs.orElseThrow();
+      leftRecordsWaiting =
+          (leftRecordsWaiting && !isComplete)
+              || partitions.stream().anyMatch(each -> each.idle().startedBy(lastHeldMs));
+    } else {
+      leftRecordsWaiting = false;
+    }
+    isConfirmed |= omitted.update(wasOmitted && assignments.omits(topic), nowMs);
+    wasOmitted = assignments.omits(topic);
   }
 
   synchronized void addCommit() {
-    unsubscribed = false;
+    isConfirmed = false;
+  }
+
+  /** Returns the state for assignments that may be newer than the last sample. */
+  synchronized State state(String topic, Assignments assignments, long nowMs) {
+    if (assignments.topics().contains(topic) || leftRecordsWaiting) {
+      return State.SUBSCRIBED;
+    }
+    if (isConfirmed) {
+      return heldAtMs.isPresent() ? State.LEFT : State.UNEXPLAINED;
+    }
+    boolean wasJustHeld =
+        heldAtMs.isPresent() && nowMs - heldAtMs.getAsLong() <= LagForecast.TOLERATED_LAG_MS;
+    return assignments.omits(topic) && !wasJustHeld ? State.UNCONFIRMED : State.SUBSCRIBED;
   }
 }

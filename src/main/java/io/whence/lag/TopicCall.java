@@ -24,8 +24,9 @@ public final class TopicCall {
     polled = polls.find(subject.key(), nowMs);
     unsubscribed =
         (polled == null ? sampler.topic() : polled)
-            .subscription()
-            .isUnsubscribed(subject.key().topic(), subject.assignments());
+                .subscription()
+                .state(subject.key().topic(), subject.assignments(), nowMs)
+            != Subscription.State.SUBSCRIBED;
   }
 
   public boolean isUnsubscribed() {
@@ -66,6 +67,9 @@ public final class TopicCall {
     if (wholeTopic && sum.isComplete()) {
       LagForecast total = sampler.addTotal();
       sum.judgeByTotal(polled == null ? total : polled.forecast(nowMs).orElse(total));
+    }
+    if (subject.assignments().memberCount().isPresent()) {
+      sampler.addAssignments(wholeTopic && sum.isComplete());
     }
     return sum;
   }

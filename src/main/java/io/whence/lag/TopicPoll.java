@@ -38,10 +38,9 @@ final class TopicPoll {
     }
     TopicProgress topic = sampler.topic();
     Assignments assignments = subject.assignments();
-    topic
-        .subscription()
-        .add(subject.key().topic(), assignments, sum.forecast().trend() == LagTrend.STALLED);
-    boolean hasLeft = topic.subscription().isUnsubscribed(subject.key().topic(), assignments);
+    sampler.addAssignments(sum.isComplete());
+    Subscription.State subscription =
+        topic.subscription().state(subject.key().topic(), assignments, nowMs);
     var poll =
         new PollHistory.Poll(
             nowMs,
@@ -49,11 +48,15 @@ final class TopicPoll {
             sum,
             topic.forecast(nowMs).trend(),
             topic.isCommitting(nowMs),
+            topic.pace().hasCommitted(),
             assignments.mayHaveMembers(),
-            hasLeft);
+            subscription);
     history.add(poll);
     Map<LagRule, Verdict> verdicts = new LagRules(poll, history, subject.allowedMs()).verdicts();
-    return Optional.of(result(hasLeft ? LagForecast.UNKNOWN : sum.forecast(), verdicts));
+    return Optional.of(
+        result(
+            subscription == Subscription.State.SUBSCRIBED ? sum.forecast() : LagForecast.UNKNOWN,
+            verdicts));
   }
 
   private TopicLag result(LagForecast forecast, Map<LagRule, Verdict> verdicts) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicProgress {
   private final CommitPace pace;
-  private final Subscription subscription = new Subscription();
+  private final Subscription subscription;
 
   @GuardedBy("this")
   private @Nullable PollHistory polls;
@@ -30,6 +30,7 @@ final class TopicProgress {
 
   TopicProgress(long allowedMs) {
     pace = new CommitPace(allowedMs);
+    subscription = new Subscription(pace.toleratedMs());
   }
 
   CommitPace pace() {

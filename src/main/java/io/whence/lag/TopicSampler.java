@@ -83,6 +83,16 @@ final class TopicSampler {
   }
 
   /**
+   * Samples the members, after the partitions. {@code isComplete} is false if some of those are
+   * missing.
+   */
+  void addAssignments(boolean isComplete) {
+    topic
+        .subscription()
+        .add(subject.key.topic(), subject.assignments, observations, isComplete, context.timeMs);
+  }
+
+  /**
    * Returns the forecast to report, which claims that the group keeps up only if nothing suggests
    * otherwise.
    */

@@ -3,6 +3,11 @@ package io.whence.lag;
 /** The result of a {@link LagRule}, from best to worst. */
 public enum Verdict {
   SATISFIED,
+  /**
+   * Like {@link #UNKNOWN}, but it can last forever, because it depends on events before the first
+   * poll.
+   */
+  UNDECIDABLE,
   /** Not published, so that an alert keeps its state, for example after a restart of the server. */
   UNKNOWN,
   VIOLATED;

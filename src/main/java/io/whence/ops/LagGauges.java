@@ -234,7 +234,7 @@ public final class LagGauges implements AutoCloseable {
     return switch (verdict) {
       case SATISFIED -> 0;
       case VIOLATED -> 1;
-      case UNKNOWN -> Double.NaN;
+      case UNKNOWN, UNDECIDABLE -> Double.NaN;
     };
   }
 
@@ -300,7 +300,9 @@ public final class LagGauges implements AutoCloseable {
   private static Map<LagRule, Verdict> verdicts(TopicLag a, TopicLag b) {
     Map<LagRule, Verdict> verdicts = new EnumMap<>(LagRule.class);
     for (LagRule rule : LagRule.values()) {
-      verdicts.put(rule, a.verdict(rule).worst(b.verdict(rule)));
+      Verdict worst = a.verdict(rule).worst(b.verdict(rule));
+      // One undecidable pair must not keep the alert of all others from ending.
+      verdicts.put(rule, worst == Verdict.UNDECIDABLE ? Verdict.SATISFIED : worst);
     }
     return verdicts;
   }

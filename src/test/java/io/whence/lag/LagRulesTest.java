@@ -9,6 +9,7 @@ import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
 import io.whence.model.UnreadRecords;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -17,29 +18,36 @@ import org.junit.jupiter.api.Test;
 class LagRulesTest {
   private static final long T = 1_700_000_000_000L;
   private static final Assignments NO_MEMBERS = Assignments.of(Membership.ABSENT);
+  private static final Assignments TWO_LISTENERS = Assignments.of(Lags.listeners("t", "other"));
 
-  private final LagForecaster polls = new LagForecaster(100);
+  private LagForecaster polls = new LagForecaster(100);
   private Assignments assignments = Lags.holding("t", 1);
   private long allowedMs = AllowedDelays.DEFAULT_MS;
   private long nowMs = T;
   private LagStatus status = LagStatus.BEHIND;
   private long end = 100;
+  private long committed;
 
   private Map<LagRule, Verdict> after(int minutes) {
+    return poll(2 * minutes);
+  }
+
+  private Map<LagRule, Verdict> poll(int count) {
     Map<LagRule, Verdict> verdicts = Map.of();
-    for (int i = 0; i < 2 * minutes; i++, nowMs += 30_000) {
+    for (int i = 0; i < count; i++, nowMs += 30_000) {
       var context = new TopicSampler.Context(polls, new AbortedTails(1), nowMs);
       var key = new LagForecaster.Key("g", "t", IsolationLevel.READ_UNCOMMITTED);
       var retention = Retention.of(Map.of("retention.ms", "14400000"));
       var sum =
           new TopicPoll(context, new TopicSampler.Subject(key, allowedMs, retention, assignments));
-      var unread = new UnreadRecords(end, new RecordStamp(0, T, TimestampType.CREATE_TIME, 0), T);
+      var unread =
+          new UnreadRecords(end, new RecordStamp(committed, T, TimestampType.CREATE_TIME, 0), T);
       var bounds = new LogBounds(status == LagStatus.BELOW_START ? end : 0, end);
       var lag =
           status.isKnown()
               ? new PartitionLag(
                   status,
-                  0,
+                  committed,
                   bounds,
                   status == LagStatus.BELOW_START ? UnreadRecords.NONE : unread,
                   nowMs)
@@ -88,6 +96,7 @@ class LagRulesTest {
 
   @Test
   void stuckMemberIsEvictedBesideMembersOfAnotherTopic_topicIsNotUnsubscribed() {
+    assignments = TWO_LISTENERS;
     assertThat(violatedAfter(11)).containsExactly(LagRule.STALLED);
     assignments = Lags.holding("other", 1);
     assertThat(violatedAfter(20)).containsExactly(LagRule.STALLED);
@@ -103,7 +112,7 @@ class LagRulesTest {
   @Test
   void partitionWithoutCommit_countsOnlyNewRecords() {
     status = LagStatus.NO_OFFSET;
-    assertThat(after(60)).containsEntry(LagRule.NO_COMMIT, Verdict.SATISFIED);
+    assertThat(after(60)).containsEntry(LagRule.NO_COMMIT, Verdict.UNDECIDABLE);
     end++;
     assertThat(violatedAfter(10)).isEmpty();
     assertThat(violatedAfter(1)).containsExactly(LagRule.NO_COMMIT);
@@ -118,5 +127,76 @@ class LagRulesTest {
     assignments = Lags.holding("t", 1);
     assertThat(violatedAfter(4)).isEmpty();
     assertThat(violatedAfter(7)).containsExactly(LagRule.STALLED);
+  }
+
+  @Test
+  void listenerIsEvictedBeforeItIsStuck_alertsAndARestartDoesNotEndThat() {
+    assignments = TWO_LISTENERS;
+    assertThat(violatedAfter(1)).isEmpty();
+    assignments = Lags.holding("other", 1);
+    assertThat(violatedAfter(9)).isEmpty();
+    assertThat(violatedAfter(1)).containsExactly(LagRule.STALLED);
+
+    polls = new LagForecaster(100);
+    for (int i = 0; i < 500; i++) {
+      assertThat(poll(1)).containsEntry(LagRule.STALLED, Verdict.UNDECIDABLE);
+    }
+
+    assignments = TWO_LISTENERS;
+    committed++;
+    assertThat(poll(1)).containsEntry(LagRule.STALLED, Verdict.SATISFIED);
+  }
+
+  @Test
+  void listenerCommitsAndLeaves_neverAlerts() {
+    assignments = TWO_LISTENERS;
+    assertThat(violatedAfter(1)).isEmpty();
+    committed++;
+    assertLeavingRaisesNoAlert();
+  }
+
+  @Test
+  void everyMemberMovesToAnotherTopicWithoutACommit_neverAlerts() {
+    assertThat(violatedAfter(1)).isEmpty();
+    assertLeavingRaisesNoAlert();
+  }
+
+  private void assertLeavingRaisesNoAlert() {
+    assignments = Lags.holding("other", 1);
+    for (int i = 0; i < 500; i++) {
+      assertThat(poll(1)).doesNotContainValue(Verdict.VIOLATED);
+    }
+    assertThat(poll(1).values()).containsOnly(Verdict.SATISFIED);
+    polls = new LagForecaster(100);
+    for (int i = 0; i < 500; i++) {
+      assertThat(poll(1)).doesNotContainValue(Verdict.VIOLATED);
+    }
+  }
+
+  @Test
+  void pollBetweenTheRoundsOfACooperativeRebalance_mutesNothing() {
+    assertThat(violatedAfter(11)).containsExactly(LagRule.STALLED);
+    for (String held : List.of("other", "t", "other", "t")) {
+      assignments = Lags.holding(held, 1);
+      assertThat(poll(1)).containsEntry(LagRule.STALLED, Verdict.VIOLATED);
+    }
+  }
+
+  @Test
+  void firstPollFallsInACooperativeRebalance_mutesNothing() {
+    allowedMs = 60_000;
+    assignments = Lags.holding("other", 1);
+    assertThat(poll(1)).doesNotContainValue(Verdict.SATISFIED);
+    assignments = Lags.holding("t", 1);
+    assertThat(violatedAfter(1)).containsExactly(LagRule.STALLED);
+  }
+
+  @Test
+  void unreadRecordsExpiredBeforeARestart_alertEndsOnlyWithACommit() {
+    assignments = NO_MEMBERS;
+    status = LagStatus.BELOW_START;
+    assertThat(after(20)).containsEntry(LagRule.STOPPED, Verdict.UNDECIDABLE);
+    committed++;
+    assertThat(poll(1)).containsEntry(LagRule.STOPPED, Verdict.SATISFIED);
   }
 }

@@ -2,7 +2,9 @@ package io.whence.lag;
 
 import com.google.common.collect.Maps;
 import io.whence.commit.Group;
+import io.whence.commit.GroupKind;
 import io.whence.commit.GroupOffsets;
+import io.whence.commit.Membership;
 import io.whence.lookup.PeerViews;
 import io.whence.model.TopicPartition;
 import io.whence.service.group.KnownGroups;
@@ -16,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Creates lag surveys and results for tests. */
 public final class Lags {
@@ -95,6 +98,20 @@ public final class Lags {
             .mapToObj(each -> new TopicPartition(topic, each))
             .collect(Collectors.toSet()),
         Set.of(topic),
+        Set.of(topic),
         true);
+  }
+
+  /** Returns a stable group with one member for partition 0 of each topic. */
+  public static Membership listeners(String... topics) {
+    return new Membership(
+        GroupKind.CLASSIC,
+        Membership.State.STABLE,
+        Stream.of(topics)
+            .map(
+                topic ->
+                    new Membership.Member(
+                        topic, "app", "host", List.of(new TopicPartition(topic, 0))))
+            .toList());
   }
 }

@@ -97,7 +97,7 @@ class LagGaugesTest {
             Map.of(LagRule.STALLED, Verdict.VIOLATED, LagRule.BEHIND, Verdict.SATISFIED)),
         Lags.withVerdicts(
             lag("b", "t", 1, 1),
-            Map.of(LagRule.GROWING, Verdict.SATISFIED, LagRule.BEHIND, Verdict.SATISFIED)));
+            Map.of(LagRule.GROWING, Verdict.SATISFIED, LagRule.BEHIND, Verdict.UNDECIDABLE)));
 
     assertThat(registry.get("whence.group.lag.violated").gauges())
         .extracting(gauge -> gauge.getId().getTag("rule") + "=" + gauge.value())

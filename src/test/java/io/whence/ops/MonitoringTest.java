@@ -147,8 +147,8 @@ class MonitoringTest {
       assertThat(keys(group)).containsExactly("name", "rules");
       for (JsonNode rule : group.get("rules")) {
         if (rule.has("record")) {
-          check(rule.get("expr").asText());
           series.put(rule.get("record").asText(), labelsOf(rule.get("expr").asText()));
+          check(rule.get("expr").asText());
           continue;
         }
         names.add(rule.get("alert").asText());

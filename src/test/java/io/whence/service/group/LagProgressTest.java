@@ -225,4 +225,19 @@ class LagProgressTest {
 
     assertThat(poll().lags().get(0).timeLagMs()).isEmpty();
   }
+
+  @Test
+  void listenerIsEvictedBetweenCalls_topicIsStoppedWithoutPolls() {
+    commit("g", 0, 400);
+    groups.setMembership("g", Lags.listeners("t", "other"));
+    var query =
+        GroupQuery.newBuilder().setGroup("g").addTopics(TopicPartitions.newBuilder().setTopic("t"));
+    for (int i = 0; i < 20; i++) {
+      assertThat(call(query).getPartitions(0).getUnsubscribed()).isFalse();
+      groups.setMembership("g", Lags.listeners("other"));
+      clock.advance(30_000);
+    }
+
+    assertThat(call(query).getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_STOPPED);
+  }
 }
