@@ -56,8 +56,9 @@ export async function lagTests(t, server, browser, stack) {
   }, 120_000);
   await stack.startConsumer(`stuck-${id}`, blocked);
 
-  await t.test('a group seconds behind is healthy, and one without a consumer is stopped', async () => {
+  await t.test('a group seconds behind is healthy, and one without commits is stopped', async () => {
     await commit('stopped', backlog, 0);
+    await commit('nightly', backlog, 0);
     const fresh = await createTopic('fresh', [id]);
     let offset = 1;
     await eventually(async () => {
@@ -66,6 +67,7 @@ export async function lagTests(t, server, browser, stack) {
       assert.equal(await listedStatus('prompt'), 'Healthy: good');
     }, 120_000);
     await eventually(async () => assert.equal(await listedStatus('stopped'), 'Stopped: warn'));
+    assert.match(await listedStatus('nightly'), /^Measuring:/);
     await sees('Allowed delay: 1h 30m');
   });
 

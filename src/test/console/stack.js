@@ -170,7 +170,7 @@ export class Stack {
         'writable=true',
         'max-staleness=10s',
         'lag-interval=1s',
-        'lag-allowed-delay=stopped-.*=90m',
+        'lag-allowed-delay=stopped-.*=1s,nightly-.*=90m',
         'topics=live.*|lazy.*|events.*',
       ],
       lazy: ['start=on-demand', 'topics=lazy.*', 'scan-budget=1M', 'index-after=2'],

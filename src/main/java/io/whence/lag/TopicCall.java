@@ -33,6 +33,10 @@ public final class TopicCall {
     return unsubscribed;
   }
 
+  public boolean isCommitting() {
+    return sampler.topic().isCommitting(nowMs) || (polled != null && polled.isCommitting(nowMs));
+  }
+
   /** Adds a partition, which must not have been added before, and returns its forecast. */
   public LagForecast add(LagLookup lookup, PartitionLag lag) {
     Optional<Observation> own = sampler.add(lookup, lag);

@@ -119,7 +119,7 @@ class RunningGroupsIT {
                     "User:*", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))));
 
     assertThat(output("lag secret"))
-        .containsPattern("secret +0 +4 +10 +6 +unknown +unknown +unknown +stopped")
+        .containsPattern("secret +0 +4 +10 +6 +unknown +unknown +unknown +measuring")
         .containsPattern("unknown: .*Read")
         .doesNotContain("scan budget");
     assertThat(output("lag secret --format json")).contains("recordsError", "NOT_AUTHORIZED");

@@ -392,7 +392,8 @@ class KafkaLagProcessIT {
         .as("no trend before a commit could be expected")
         .doesNotContainPattern(series("trend", "lean", "stopped"));
 
-    assertThat(lag("lean", "stopped").getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_STOPPED);
+    assertThat(lag("lean", "stopped").getSum().getHealth())
+        .isEqualTo(LagHealth.LAG_HEALTH_MEASURING);
 
     deleteBefore("orders", 2);
     awaitTimeLagHours("stopped", 7);

@@ -45,6 +45,10 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
           "no commit: assigned to a member that has not committed an offset; the backlog counts"
               + " from the log start");
     }
+    if (output.isTable() && partitions().anyMatch(PartitionLag::getUnsubscribed)) {
+      output.note(
+          "unsubscribed: no member reads the topic; if one should, it may have been evicted, so check its log");
+    }
     StalenessNotes notes = new StalenessNotes();
     partitions()
         .filter(PartitionLag::hasCompactionCheckAgeMs)
@@ -98,6 +102,14 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
 
   /** Explains an unknown trend. {@code sampled} is whether the command already waited for one. */
   void printIfTrendIsMissing(boolean sampled) {
+    if (anyGroup(
+        group ->
+            group.getSum().getHealth() == LagHealth.LAG_HEALTH_MEASURING
+                && group.hasMemberCount()
+                && group.getMemberCount() == 0)) {
+      output.note(
+          "measuring: a group without members may be stopped, or may be a job that uses assign(); --sample 11m shows whether it commits");
+    }
     if (anyGroup(group -> group.getSum().getHealth() == LagHealth.LAG_HEALTH_MEASURING)) {
       output.note(
           sampled

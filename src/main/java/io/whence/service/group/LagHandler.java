@@ -1,5 +1,6 @@
 package io.whence.service.group;
 
+import com.google.common.collect.Maps;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DescribedGroups;
@@ -270,11 +271,7 @@ public final class LagHandler {
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
       for (ExpandedQuery query : selected) {
-        GroupLag.Builder result = result(query, lags);
-        if (request.getIncludeMembers() && result.hasSum()) {
-          LagHealths.addTo(result, scope.serverTimeMs());
-        }
-        response.addResults(result);
+        response.addResults(result(query, lags));
       }
       response.putAllEventTimes(
           EventTimeFields.of(
@@ -350,7 +347,14 @@ public final class LagHandler {
         result.addPartitions(message);
       }
       sum.judgeByTopics(finish(selected, topicSums, result));
-      return result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded()));
+      result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded()));
+      if (request.getIncludeMembers()) {
+        LagHealths.addTo(
+            result,
+            Maps.filterValues(topicSums, TopicCall::isCommitting)::containsKey,
+            scope.serverTimeMs());
+      }
+      return result;
     }
 
     private List<LagSum> finish(

@@ -15,6 +15,7 @@ import static io.whence.v1.LagHealth.LAG_HEALTH_STOPPED;
 import static io.whence.v1.LagHealth.LAG_HEALTH_STUCK;
 import static io.whence.v1.LagHealth.LAG_HEALTH_UNSPECIFIED;
 
+import io.whence.lag.AllowedDelays;
 import io.whence.lag.LagConditions;
 import io.whence.lag.LagForecast;
 import io.whence.v1.GroupKind;
@@ -26,6 +27,7 @@ import io.whence.v1.LagTrend;
 import io.whence.v1.PartitionLag;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Derives the status that the CLI and the console show for a group and its partitions. */
 final class LagHealths {
@@ -38,13 +40,25 @@ final class LagHealths {
           LAG_HEALTH_BEHIND,
           LAG_HEALTH_FALLING_BEHIND);
 
-  private LagHealths() {}
+  private final GroupLag.Builder group;
+  private final Predicate<String> isCommitting;
+  private final long nowMs;
 
-  static void addTo(GroupLag.Builder group, long nowMs) {
+  private LagHealths(GroupLag.Builder group, Predicate<String> isCommitting, long nowMs) {
+    this.group = group;
+    this.isCommitting = isCommitting;
+    this.nowMs = nowMs;
+  }
+
+  /**
+   * Sets the statuses. {@code isCommitting} selects the topics in which a recent commit was seen.
+   */
+  static void addTo(GroupLag.Builder group, Predicate<String> isCommitting, long nowMs) {
+    var healths = new LagHealths(group, isCommitting, nowMs);
     LagHealth worst = LAG_HEALTH_UNSPECIFIED;
     LagSum sum = group.getSum();
     for (PartitionLag.Builder row : group.getPartitionsBuilderList()) {
-      LagHealth health = row.getUnsubscribed() ? LAG_HEALTH_UNSPECIFIED : of(row, group, nowMs);
+      LagHealth health = row.getUnsubscribed() ? LAG_HEALTH_UNSPECIFIED : healths.of(row);
       row.setHealth(health);
       worst = worse(worst, TRENDS.contains(health) ? ofTrend(sum) : health);
     }
@@ -58,10 +72,10 @@ final class LagHealths {
     return a.getNumber() > b.getNumber() ? a : b;
   }
 
-  private static LagHealth of(PartitionLag.Builder row, GroupLag.Builder group, long nowMs) {
+  private LagHealth of(PartitionLag.Builder row) {
     return switch (row.getStatus()) {
       case LAG_STATUS_CAUGHT_UP -> LAG_HEALTH_HEALTHY;
-      case LAG_STATUS_BEHIND -> ofUnread(row, group, nowMs);
+      case LAG_STATUS_BEHIND -> ofUnread(row);
       case LAG_STATUS_BELOW_START -> LAG_HEALTH_LOST_RECORDS;
       case LAG_STATUS_AHEAD_OF_END -> LAG_HEALTH_AHEAD_OF_END;
       case LAG_STATUS_STALE_TOPIC -> LAG_HEALTH_STALE_TOPIC;
@@ -75,7 +89,7 @@ final class LagHealths {
     };
   }
 
-  private static LagHealth ofUnread(PartitionLag.Builder row, GroupLag.Builder group, long nowMs) {
+  private LagHealth ofUnread(PartitionLag.Builder row) {
     boolean keepsUp = row.hasCatchUpMs() && row.getCatchUpMs() == 0;
     if (!keepsUp
         && row.hasRetentionMarginMs()
@@ -86,17 +100,37 @@ final class LagHealths {
         row.getNextUnread().hasTimestampMs()
             && Math.abs(nowMs - row.getNextUnread().getTimestampMs())
                 < LagForecast.TOLERATED_LAG_MS;
-    LagHealth health = ofTrend(row.getTrend(), keepsUp, isRecent);
-    boolean isUnassigned =
-        group.hasMemberCount()
-            && row.getMemberId().isEmpty()
-            && (group.getMemberCount() == 0 || group.getState() == GroupState.GROUP_STATE_STABLE);
-    // Consumers that assign partitions themselves, as Flink does, commit without joining the group.
-    boolean mayBeRunning =
-        group.getKind() == GroupKind.GROUP_KIND_SIMPLE
-            && health != LAG_HEALTH_STUCK
-            && health != LAG_HEALTH_MEASURING;
-    return isUnassigned && !mayBeRunning ? LAG_HEALTH_STOPPED : health;
+    if (row.getTrend() == LagTrend.LAG_TREND_STALLED && isUnassigned(row)) {
+      return LAG_HEALTH_STOPPED;
+    }
+    if (row.getTrend() == LagTrend.LAG_TREND_UNSPECIFIED
+        && !keepsUp
+        && hasLostItsMembers()
+        && !isCommitting.test(row.getTopic())) {
+      return row.getStalenessMs() >= allowedMs() ? LAG_HEALTH_STOPPED : LAG_HEALTH_MEASURING;
+    }
+    return ofTrend(row.getTrend(), keepsUp, isRecent);
+  }
+
+  private boolean isUnassigned(PartitionLag.Builder row) {
+    return group.hasMemberCount()
+        && row.getMemberId().isEmpty()
+        && (group.getMemberCount() == 0 || group.getState() == GroupState.GROUP_STATE_STABLE);
+  }
+
+  /**
+   * A simple group never had members. Its consumers assign partitions themselves, as Flink does.
+   */
+  private boolean hasLostItsMembers() {
+    return group.hasMemberCount()
+        && group.getMemberCount() == 0
+        && group.getKind() != GroupKind.GROUP_KIND_SIMPLE;
+  }
+
+  private long allowedMs() {
+    return group.hasAllowedDelayMs()
+        ? AllowedDelays.forStatus(group.getAllowedDelayMs())
+        : AllowedDelays.DEFAULT_MS;
   }
 
   /** A stalled partition gives the group its own status, which may be stuck or stopped. */

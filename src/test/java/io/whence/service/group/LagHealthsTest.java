@@ -17,6 +17,7 @@ class LagHealthsTest {
 
   private final GroupLag.Builder group =
       GroupLag.newBuilder().setKind(GroupKind.GROUP_KIND_CLASSIC).setMemberCount(1);
+  private boolean isCommitting;
 
   private PartitionLag.Builder addPartition(String trend) {
     return group
@@ -29,7 +30,7 @@ class LagHealthsTest {
 
   private String health(String trend) {
     group.getSumBuilder().setTrend(LagTrend.valueOf("LAG_TREND_" + trend));
-    LagHealths.addTo(group, NOW_MS);
+    LagHealths.addTo(group, topic -> isCommitting, NOW_MS);
     return group.getSum().getHealth().name().replace("LAG_HEALTH_", "");
   }
 
@@ -44,14 +45,22 @@ class LagHealthsTest {
     "CLASSIC, 1, FALLING_BEHIND, 600000, FALLING_BEHIND",
     "CLASSIC, 1, STALLED, 600000, STUCK",
     "CLASSIC, 0, STALLED, 600000, STOPPED",
-    "CLASSIC, 0, FALLING_BEHIND, 600000, STOPPED",
-    "SIMPLE, 0, UNSPECIFIED, 600000, STOPPED",
+    "CLASSIC, 0, FALLING_BEHIND, 600000, FALLING_BEHIND",
+    "CLASSIC, 0, UNSPECIFIED, 600000, STOPPED",
+    "CLASSIC, 0, UNSPECIFIED, 170000, MEASURING",
+    "CLASSIC, 0, UNSPECIFIED, 1000, MEASURING",
+    "SIMPLE, 0, UNSPECIFIED, 170000, MEASURING",
+    "SIMPLE, 0, UNSPECIFIED, 600000, MEASURING",
+    "SIMPLE, 0, STALLED, 600000, STOPPED",
     "SIMPLE, 0, FALLING_BEHIND, 600000, FALLING_BEHIND"
   })
   void onePartition_givesItsStatusToTheGroup(
       String kind, int members, String trend, long timeLagMs, String expected) {
     group.setKind(GroupKind.valueOf("GROUP_KIND_" + kind)).setMemberCount(members);
-    addPartition(trend).getNextUnreadBuilder().setTimestampMs(NOW_MS - timeLagMs);
+    addPartition(trend)
+        .setStalenessMs(Math.max(0, timeLagMs))
+        .getNextUnreadBuilder()
+        .setTimestampMs(NOW_MS - timeLagMs);
 
     assertThat(health(trend)).isEqualTo(expected);
     assertThat(group.getPartitions(0).getHealth())
@@ -74,5 +83,17 @@ class LagHealthsTest {
 
     partition.setCatchUpMs(0);
     assertThat(health("STEADY")).isEqualTo("HEALTHY");
+  }
+
+  @Test
+  void membersHaveLeft_isNotStoppedWhileItCommitsOrWithinItsAllowedDelay() {
+    group.setMemberCount(0);
+    addPartition("UNSPECIFIED");
+    isCommitting = true;
+    assertThat(health("UNSPECIFIED")).isEqualTo("MEASURING");
+
+    isCommitting = false;
+    group.setAllowedDelayMs(5_400_000);
+    assertThat(health("UNSPECIFIED")).isEqualTo("MEASURING");
   }
 }

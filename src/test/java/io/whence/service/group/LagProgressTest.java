@@ -240,4 +240,17 @@ class LagProgressTest {
 
     assertThat(call(query).getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_STOPPED);
   }
+
+  @Test
+  void jobWithoutMembersCommitsEveryThreeMinutes_isStoppedOnlyOnceItsCommitsEnd() {
+    groups.setMembership("g", new Membership(GroupKind.SIMPLE, Membership.State.EMPTY, List.of()));
+    for (int i = 0; i < 60; i++) {
+      commit("g", 0, i / 6);
+      assertThat(call().getSum().getHealth()).isNotEqualTo(LagHealth.LAG_HEALTH_STOPPED);
+      clock.advance(30_000);
+    }
+    clock.advance(180_000);
+
+    assertThat(call().getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_STOPPED);
+  }
 }
