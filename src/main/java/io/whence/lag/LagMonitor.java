@@ -2,23 +2,30 @@ package io.whence.lag;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
+import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PeerViews;
 import io.whence.model.HeapShare;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
+import io.whence.model.WhenceException;
 import io.whence.remote.UnreadCache;
 import io.whence.resolve.LogView;
+import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Measures consumer lag for one source (such as a Kafka cluster). The periodic polls and the
- * GetGroupLag calls share fetched timestamps and the history. They keep separate samples, so that
- * callers cannot affect an alert. The state is limited to a fraction of the heap. Thread-safe.
+ * GetGroupLag calls share fetched timestamps, aborted ranges and the history. They keep separate
+ * samples, so that callers cannot affect an alert. The state is limited to a fraction of the heap.
+ * Thread-safe.
  */
 public final class LagMonitor {
   private static final int MAX_PARTITIONS =
@@ -92,10 +99,6 @@ public final class LagMonitor {
                     this, source, retention, options.isolation(), polled, called, timeMs));
   }
 
-  AbortedTails abortedTails() {
-    return abortedTails;
-  }
-
   /** See {@link LagForecaster#endPoll}. */
   boolean endPoll(long timeMs) {
     cache.endPoll();
@@ -123,6 +126,40 @@ public final class LagMonitor {
           offset -> SegmentAges.requestFromPeer(log, offset.nextOffset(), maxAgeMs));
       PartitionLag lag = LagReader.lag(committed, topicId, log, nowMs, view);
       return monitor.segmentAges.addTo(lag, lookup.partition(), log, maxAgeMs);
+    }
+
+    /** Repeats lookups as a read committed consumer, so that later samples skip aborted records. */
+    public Uni<Void> findAbortedTails(
+        Collection<LagLookup> keys, PeerViews peers, BrokerWait wait) {
+      LookupOptions options = LagSurvey.options(IsolationLevel.READ_COMMITTED, peers, wait);
+      return readAll(PartitionLookups.openWithCachedMetadata(source, options), List.copyOf(keys))
+          .invoke(
+              lags -> {
+                for (LagLookup key : keys) {
+                  try {
+                    monitor.abortedTails.add(key.partition(), lags.apply(key));
+                  } catch (WhenceException e) {
+                    wait.cancellation()
+                        .check(); // The records keep waiting, so they are checked again.
+                  }
+                }
+              })
+          .replaceWithVoid();
+    }
+
+    Uni<Function<LagLookup, PartitionLag>> readAll(PartitionLookups lookups, List<LagLookup> keys) {
+      return LagLookup.runAll(
+          lookups,
+          keys,
+          FreshnessRule.<LagLookup, PartitionLag>always(),
+          (key, partition) -> {
+            // Force a new log snapshot, because the segment files of an earlier snapshot may be
+            // deleted during a slow poll.
+            lookups.reads().discard(key.partition());
+            return lag(key, partition.view(), timeMs);
+          },
+          // Another node's index may start after the committed offset.
+          failure -> source.cluster().isPresent() && lookups.reads().canFallBack(failure));
     }
 
     public long allowedDelayMs(String group) {

@@ -65,9 +65,7 @@ public record LagSurvey(
     groupsRead.failures().forEach(totals::addFailedGroup);
     List<PolledGroup> groups = withAssignments(groupsRead.groups(), totals, cancellation);
     List<LagLookup> keys = groups.stream().flatMap(group -> group.lookups.stream()).toList();
-    Results results =
-        BrokerWait.block(
-            cancellation, wait -> readAll(keys, IsolationLevel.READ_UNCOMMITTED, nowMs, wait));
+    Results results = BrokerWait.block(cancellation, wait -> readAll(keys, nowMs, wait));
     List<String> belowStart = new ArrayList<>();
     for (PolledGroup group : groups) {
       group.lookups.forEach(key -> group.lags.add(totals.checked(() -> results.lags.apply(key))));
@@ -83,23 +81,16 @@ public record LagSurvey(
       totals.add(results.measurement, group, later, possiblyAborted);
     }
     if (!possiblyAborted.isEmpty()) {
-      findAbortedTails(List.copyOf(possiblyAborted), nowMs, cancellation);
+      var unused =
+          BrokerWait.block(
+              cancellation,
+              wait ->
+                  results
+                      .measurement
+                      .findAbortedTails(possiblyAborted, peers.get(), wait)
+                      .replaceWith(true));
     }
     return totals.result(monitor.endPoll(nowMs));
-  }
-
-  /** Repeats lookups as a read committed consumer, for the next poll to use. */
-  private void findAbortedTails(List<LagLookup> keys, long nowMs, Cancellation cancellation) {
-    Results results =
-        BrokerWait.block(
-            cancellation, wait -> readAll(keys, IsolationLevel.READ_COMMITTED, nowMs, wait));
-    for (LagLookup key : keys) {
-      try {
-        monitor.abortedTails().add(key.partition(), results.lags.apply(key));
-      } catch (WhenceException e) {
-        cancellation.check(); // The records keep waiting, so the next poll tries again.
-      }
-    }
   }
 
   private List<PolledGroup> withAssignments(
@@ -134,12 +125,8 @@ public record LagSurvey(
    * Runs all lookups. A poll never scans records that Whence has not indexed. If a group is far
    * behind in an unindexed partition, the number of unread records is therefore not reported.
    */
-  private Uni<Results> readAll(
-      List<LagLookup> keys, IsolationLevel isolation, long nowMs, BrokerWait wait) {
-    LookupOptions options =
-        new LookupOptions(isolation, ScanLimits.POLL, peers.get(), wait)
-            .withoutIndexRequests()
-            .withBackground(true);
+  private Uni<Results> readAll(List<LagLookup> keys, long nowMs, BrokerWait wait) {
+    LookupOptions options = options(IsolationLevel.READ_UNCOMMITTED, peers.get(), wait);
     List<String> topics = keys.stream().map(key -> key.partition().topic()).distinct().toList();
     return PartitionLookups.open(source, options, MetadataCheck.RECENT, topics)
         .chain(
@@ -147,7 +134,11 @@ public record LagSurvey(
                 monitor
                     .measure(source, topics, options, nowMs)
                     .call(() -> prefetchBounds(lookups, keys))
-                    .chain(measurement -> read(lookups, keys, measurement, nowMs)));
+                    .chain(
+                        measurement ->
+                            measurement
+                                .readAll(lookups, keys)
+                                .map(lags -> new Results(measurement, lags))));
   }
 
   /**
@@ -165,23 +156,9 @@ public record LagSurvey(
         (name, partition) -> partition.view().bounds());
   }
 
-  private Uni<Results> read(
-      PartitionLookups lookups,
-      List<LagLookup> keys,
-      LagMonitor.Measurement measurement,
-      long nowMs) {
-    return LagLookup.runAll(
-            lookups,
-            keys,
-            FreshnessRule.<LagLookup, PartitionLag>always(),
-            (key, partition) -> {
-              // Force a new log snapshot, because the segment files of an earlier snapshot may be
-              // deleted during a slow poll.
-              lookups.reads().discard(key.partition());
-              return measurement.lag(key, partition.view(), nowMs);
-            },
-            // Another node's index may start after the committed offset.
-            failure -> source.cluster().isPresent() && lookups.reads().canFallBack(failure))
-        .map(lags -> new Results(measurement, lags));
+  static LookupOptions options(IsolationLevel isolation, PeerViews peers, BrokerWait wait) {
+    return new LookupOptions(isolation, ScanLimits.POLL, peers, wait)
+        .withoutIndexRequests()
+        .withBackground(true);
   }
 }

@@ -1,6 +1,10 @@
 package io.whence.lag;
 
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicPartition;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,5 +80,19 @@ public final class TopicCall {
       sampler.addAssignments(wholeTopic && sum.isComplete());
     }
     return sum;
+  }
+
+  /**
+   * Returns the lookups whose records may be aborted, unless the polls check them.
+   *
+   * @param alarming the partitions whose status reports a fault. Before they are late, they cost a
+   *     request only if their count of unread records reveals a transaction marker or another gap.
+   */
+  public List<LagLookup> possiblyAborted(Set<TopicPartition> alarming) {
+    if (polled != null || subject.key().isolation() == IsolationLevel.READ_COMMITTED) {
+      return List.of();
+    }
+    return sampler.possiblyAborted(
+        each -> each.lag().recordLag().isPresent() && alarming.contains(each.lookup().partition()));
   }
 }

@@ -83,6 +83,6 @@ final class TopicPoll {
   }
 
   List<LagLookup> possiblyAborted() {
-    return sampler.possiblyAborted();
+    return sampler.possiblyAborted(partition -> false);
   }
 }

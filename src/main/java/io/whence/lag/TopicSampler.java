@@ -4,6 +4,7 @@ import io.whence.lag.PartitionProgress.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Appends the samples of one poll or call to a group's progress in a topic. Not thread-safe. */
 final class TopicSampler {
@@ -105,13 +106,15 @@ final class TopicSampler {
         .withMargin(partition.margin());
   }
 
-  /** Returns the lookups whose waiting records may be aborted. */
-  List<LagLookup> possiblyAborted() {
+  /**
+   * Returns the lookups whose records may be aborted, among the late partitions and the given ones.
+   */
+  List<LagLookup> possiblyAborted(Predicate<Observation> isSuspect) {
     return observations.stream()
         .filter(
             each ->
                 context.abortedTails.needsCheck(
-                    each.lookup().partition(), each.lag(), isLate(each)))
+                    each.lookup().partition(), each.lag(), isLate(each) || isSuspect.test(each)))
         .map(Observation::lookup)
         .toList();
   }

@@ -186,6 +186,7 @@ public final class LagHandler {
     private final PartitionBudget budget;
     private final EnumMap<LagStatus, Long> statusCounts = new EnumMap<>(LagStatus.class);
     private final Set<LagLookup> belowStart = new HashSet<>();
+    private final Set<LagLookup> possiblyAborted = new HashSet<>();
     private FetchedGroups later = name -> Optional.empty();
 
     Call(
@@ -240,7 +241,25 @@ public final class LagHandler {
               .acceptingStaleLogIf(this::hasCommittedOffset);
       return LagLookup.runAll(lookups, keys, rule, this::computeLag, failure -> false)
           .call(() -> readAgainIfBelowStart(selected).invoke(groups -> later = groups))
-          .map(rows -> response(selected, rows));
+          .chain(rows -> respondWithoutAborted(selected, rows))
+          .invoke(this::reportMetrics);
+    }
+
+    /**
+     * Judges the rows again after a check for aborted records. The second pass adds no samples,
+     * because it has the same time.
+     */
+    private Uni<GetGroupLagResponse> respondWithoutAborted(
+        List<ExpandedQuery> selected, Function<LagLookup, PartitionLagResult> rows) {
+      GetGroupLagResponse response = response(selected, rows);
+      if (possiblyAborted.isEmpty()) {
+        return Uni.createFrom().item(response);
+      }
+      statusCounts.clear();
+      return measurement
+          .findAbortedTails(
+              possiblyAborted, PeerReplicas.oneRound(scope.peers()), scope.brokerWait())
+          .replaceWith(() -> response(selected, rows));
     }
 
     private Uni<FetchedGroups> readAgainIfBelowStart(List<ExpandedQuery> selected) {
@@ -280,7 +299,6 @@ public final class LagHandler {
                   .flatMap(group -> group.getPartitionsList().stream())
                   .filter(Call::isTopicServed)
                   .map(row -> row.getTopic())));
-      reportMetrics();
       return response.build();
     }
 
@@ -348,13 +366,19 @@ public final class LagHandler {
       }
       sum.judgeByTopics(finish(selected, topicSums, result));
       result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded()));
+      addHealths(result, topicSums);
+      return result;
+    }
+
+    private void addHealths(GroupLag.Builder result, Map<String, TopicCall> topicSums) {
       if (request.getIncludeMembers()) {
         LagHealths.addTo(
             result,
             Maps.filterValues(topicSums, TopicCall::isCommitting)::containsKey,
             scope.serverTimeMs());
       }
-      return result;
+      Set<TopicPartition> alarming = LagHealths.alarming(result);
+      topicSums.values().forEach(topic -> possiblyAborted.addAll(topic.possiblyAborted(alarming)));
     }
 
     private List<LagSum> finish(

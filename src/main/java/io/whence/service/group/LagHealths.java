@@ -18,6 +18,7 @@ import static io.whence.v1.LagHealth.LAG_HEALTH_UNSPECIFIED;
 import io.whence.lag.AllowedDelays;
 import io.whence.lag.LagConditions;
 import io.whence.lag.LagForecast;
+import io.whence.model.TopicPartition;
 import io.whence.v1.GroupKind;
 import io.whence.v1.GroupLag;
 import io.whence.v1.GroupState;
@@ -28,6 +29,7 @@ import io.whence.v1.PartitionLag;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Derives the status that the CLI and the console show for a group and its partitions. */
 final class LagHealths {
@@ -66,6 +68,16 @@ final class LagHealths {
       worst = worse(worst, LAG_HEALTH_FALLING_BEHIND);
     }
     group.getSumBuilder().setHealth(worst);
+  }
+
+  /** Returns the partitions whose status can result from the age of one record. */
+  static Set<TopicPartition> alarming(GroupLag.Builder group) {
+    return group.getPartitionsOrBuilderList().stream()
+        .filter(
+            row ->
+                row.getHealth() == LAG_HEALTH_STOPPED || row.getHealth() == LAG_HEALTH_DATA_AT_RISK)
+        .map(row -> new TopicPartition(row.getTopic(), row.getPartition()))
+        .collect(Collectors.toSet());
   }
 
   private static LagHealth worse(LagHealth a, LagHealth b) {

@@ -22,6 +22,7 @@ import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.OpenSources;
 import io.whence.source.SourceCatalog;
+import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.ManualClock;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GroupLag;
@@ -35,6 +36,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the trends, history and cache of successive lag polls and calls, on unindexed partitions.
@@ -44,7 +47,7 @@ class LagProgressTest {
 
   private final ManualClock clock = new ManualClock(T + 5_000);
   private final FakeBrokers broker = FakeBrokers.ordered(T, 100);
-  private final UnindexedSource source = new UnindexedSource(broker, 2, null);
+  private UnindexedSource source = new UnindexedSource(broker, 2, null);
   private final KnownGroups groups = new KnownGroups();
   private final LagMonitors monitors = new LagMonitors(clock);
 
@@ -252,5 +255,37 @@ class LagProgressTest {
     clock.advance(180_000);
 
     assertThat(call().getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_STOPPED);
+  }
+
+  private void commitBeforeTransaction(boolean aborted) {
+    byte[] records = BatchBuilder.batch(0).producer(7, 0).transactional().records(T, T).build();
+    byte[] marker = aborted ? BatchBuilder.abort(2, 7, 0, T) : BatchBuilder.commit(2, 7, 0, T);
+    source = new UnindexedSource(new FakeBrokers(List.of(List.of(records, marker)), 0), 1, null);
+    commit("g", 0, 0);
+    clock.advance(3_600_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, LAG_HEALTH_HEALTHY", "false, LAG_HEALTH_STUCK"})
+  void runningGroupBeforeATransaction_isStuckWithoutPollsUnlessItWasAborted(
+      boolean aborted, LagHealth expected) {
+    commitBeforeTransaction(aborted);
+    groups.setMembership("g", Lags.listeners("t"));
+    assertThat(call().getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_MEASURING);
+
+    for (int i = 0; i < 2; i++) {
+      clock.advance(600_000);
+      assertThat(call().getSum().getHealth()).isEqualTo(expected);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, LAG_HEALTH_HEALTHY", "false, LAG_HEALTH_STOPPED"})
+  void emptyGroupBeforeATransaction_isStoppedInOneCallUnlessItWasAborted(
+      boolean aborted, LagHealth expected) {
+    commitBeforeTransaction(aborted);
+    groups.setMembership("g", new Membership(GroupKind.CLASSIC, Membership.State.EMPTY, List.of()));
+
+    assertThat(call().getSum().getHealth()).isEqualTo(expected);
   }
 }
