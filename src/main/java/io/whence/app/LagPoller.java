@@ -72,6 +72,9 @@ final class LagPoller implements AutoCloseable {
       LagPollResult result = survey.poll(cancellation);
       gauges.update(result, System.nanoTime() - startNanos);
       logIfChanged(result.problem());
+      for (String warning : result.vanishedOffsets()) {
+        LOG.warnf("committed offsets disappeared: source=%s: %s", source, warning);
+      }
     } catch (RuntimeException e) {
       if (!closing) {
         gauges.recordFailedPoll();

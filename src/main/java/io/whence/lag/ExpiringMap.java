@@ -2,6 +2,7 @@ package io.whence.lag;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,5 +58,18 @@ final class ExpiringMap<K, V> {
 
   synchronized boolean isFull() {
     return entries.size() >= capacity;
+  }
+
+  /** Removes and returns the entries that were last used before the given time and that match. */
+  synchronized Map<K, V> removeUnused(long sinceMs, BiPredicate<K, V> filter) {
+    Map<K, V> removed = new HashMap<>();
+    entries.forEach(
+        (key, entry) -> {
+          if (entry.usedAtMs < sinceMs && filter.test(key, entry.value)) {
+            removed.put(key, entry.value);
+          }
+        });
+    removed.keySet().forEach(entries::remove);
+    return removed;
   }
 }

@@ -1,11 +1,17 @@
 package io.whence.lag;
 
+import com.google.common.collect.HashBiMap;
 import com.google.common.collect.MapMaker;
 import io.whence.lag.PartitionProgress.Sample;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the progress of one source's groups, within a memory limit. Thread-safe. */
@@ -75,5 +81,28 @@ final class LagForecaster {
   boolean endPoll(long timeMs) {
     lastPollMs = timeMs;
     return partitions.isFull();
+  }
+
+  /**
+   * Forgets the matching topics that had committed offsets before the current poll, and returns
+   * their last samples by partition.
+   */
+  Map<Key, Map<Integer, Sample>> remove(Predicate<Key> filter, long pollMs) {
+    Map<TopicProgress, Key> keys =
+        HashBiMap.create(
+                topics.removeUnused(pollMs, (key, topic) -> topic.hasOffsets() && filter.test(key)))
+            .inverse();
+    Map<Key, Map<Integer, Sample>> samples = new HashMap<>();
+    partitions
+        .removeUnused(pollMs, (key, progress) -> keys.containsKey(key.topic))
+        .forEach(
+            (key, progress) ->
+                samples
+                    .computeIfAbsent(keys.get(key.topic), topic -> new TreeMap<>())
+                    .merge(
+                        key.partition,
+                        progress.latest(),
+                        BinaryOperator.maxBy(Comparator.comparingLong(Sample::timeMs))));
+    return samples;
   }
 }

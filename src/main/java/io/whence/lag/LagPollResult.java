@@ -13,13 +13,15 @@ import java.util.List;
  *     record) is unknown because Whence lacks the Read ACL
  * @param failedGroups the number of groups or group coordinators that could not be read
  * @param problem a description of the first failure; empty if there was none
+ * @param vanishedOffsets a warning for each group and topic whose offsets have just disappeared
  */
 public record LagPollResult(
     List<TopicLag> lags,
     int unknownPartitions,
     int unreadablePartitions,
     int failedGroups,
-    String problem) {
+    String problem,
+    List<String> vanishedOffsets) {
   public LagPollResult {
     lags = List.copyOf(lags);
   }

@@ -90,7 +90,9 @@ public record LagSurvey(
                       .findAbortedTails(possiblyAborted, peers.get(), wait)
                       .replaceWith(true));
     }
-    return totals.result(monitor.endPoll(nowMs));
+    List<String> vanished =
+        VanishedOffsets.warnings(results.measurement.polls(), groupsRead, nowMs);
+    return totals.result(monitor.endPoll(nowMs), vanished);
   }
 
   private List<PolledGroup> withAssignments(

@@ -249,6 +249,10 @@ final class PartitionProgress {
     return arrivals;
   }
 
+  Sample latest() {
+    return latest;
+  }
+
   /** Returns the forecast for a sample, which may be newer or older than the last one added. */
   LagForecast forecast(Sample sample, boolean topicHasOffsets) {
     if (!sample.hasCommit()) {

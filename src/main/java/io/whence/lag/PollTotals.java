@@ -110,13 +110,14 @@ final class PollTotals {
    * operator may have withheld the ACL deliberately, and the message would then permanently hide
    * other problems.
    */
-  LagPollResult result(boolean isFull) {
+  LagPollResult result(boolean isFull, List<String> vanishedOffsets) {
     recordProblem(isFull ? FULL_MESSAGE : "");
     return new LagPollResult(
         lags,
         Math.max(unknownLagCount, isFull ? 1 : 0),
         unreadableCount,
         failedGroups,
-        firstProblem.isEmpty() ? missingAclMessage : firstProblem);
+        firstProblem.isEmpty() ? missingAclMessage : firstProblem,
+        vanishedOffsets);
   }
 }

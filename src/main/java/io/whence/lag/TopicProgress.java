@@ -115,6 +115,10 @@ final class TopicProgress {
   }
 
   synchronized LagForecast forecast(PartitionProgress partition, Sample sample) {
-    return partition.forecast(sample, partitionCount > 0);
+    return partition.forecast(sample, hasOffsets());
+  }
+
+  synchronized boolean hasOffsets() {
+    return partitionCount > 0;
   }
 }

@@ -145,7 +145,7 @@ class LagSimulationTest {
           }
           group.published().ifPresent(lags::add);
         }
-        gauges.update(new LagPollResult(lags, 0, 0, 0, ""), 0);
+        gauges.update(new LagPollResult(lags, 0, 0, 0, "", List.of()), 0);
         alerts.scrape(registry);
       }
     }

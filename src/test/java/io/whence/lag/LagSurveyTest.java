@@ -96,7 +96,8 @@ class LagSurveyTest {
             Lags.of("a", "orders", 3, 3, NOW_MS - 80),
             Lags.of("b", "orders", 0, 0, 0, CAUGHT_UP, Lags.assignment(0, 0, 0)));
     assertThat(found)
-        .isEqualTo(new LagPollResult(found.lags(), 1, 0, 0, PollTotals.NO_TIMESTAMP_MESSAGE));
+        .isEqualTo(
+            new LagPollResult(found.lags(), 1, 0, 0, PollTotals.NO_TIMESTAMP_MESSAGE, List.of()));
   }
 
   @Test
@@ -111,7 +112,7 @@ class LagSurveyTest {
                     "orders", Map.of(0, Commits.offset(5, EARLIER), 7, Commits.offset(1)))),
             Group.empty("nothing"));
 
-    assertThat(found).isEqualTo(new LagPollResult(List.of(), 0, 0, 0, ""));
+    assertThat(found).isEqualTo(new LagPollResult(List.of(), 0, 0, 0, "", List.of()));
   }
 
   @Test

@@ -29,7 +29,7 @@ class LagGaugesTest {
   }
 
   private static void update(LagGauges gauges, TopicLag... lags) {
-    gauges.update(new LagPollResult(List.of(lags), 0, 0, 0, ""), 1);
+    gauges.update(new LagPollResult(List.of(lags), 0, 0, 0, "", List.of()), 1);
   }
 
   /** Returns the values of a metric by group and topic. */
@@ -223,7 +223,8 @@ class LagGaugesTest {
   @Test
   void failedPoll_removesOutdatedSeries() {
     LagGauges gauges = new LagGauges("prod", 5, registry);
-    gauges.update(new LagPollResult(List.of(lag("a", "t", 1, 1)), 3, 0, 2, "a problem"), 1);
+    gauges.update(
+        new LagPollResult(List.of(lag("a", "t", 1, 1)), 3, 0, 2, "a problem", List.of()), 1);
     assertThat(registry.get("whence.group.lag.unknown.partitions").gauge().value()).isEqualTo(3);
     assertThat(registry.get("whence.group.lag.failed.groups").gauge().value()).isEqualTo(2);
 
@@ -245,7 +246,7 @@ class LagGaugesTest {
         for (int i = 0; i < round % 7; i++) {
           lags.add(lag("g" + (i * round) % 11, "t" + i, 1, 1));
         }
-        gauges.update(new LagPollResult(lags, 0, 0, 0, ""), 1);
+        gauges.update(new LagPollResult(lags, 0, 0, 0, "", List.of()), 1);
         assertThat(freshRegistry.find("whence.group.lag.messages").gauges())
             .hasSizeLessThanOrEqualTo(max);
         assertThat(

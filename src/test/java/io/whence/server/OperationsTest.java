@@ -283,7 +283,8 @@ class OperationsTest {
             0,
             0,
             0,
-            "");
+            "",
+            List.of());
     kafkaMetrics.registerLagGauges("prod", 10, LagGauges.Selection.RECORD_TIME).update(poll, 1);
     kafkaMetrics.registerLagGauges("events", 10, LagGauges.Selection.EVENT_TIME).update(poll, 1);
   }

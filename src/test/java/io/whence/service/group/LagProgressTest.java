@@ -15,7 +15,9 @@ import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
 import io.whence.lag.Verdict;
 import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.remote.FakeBrokers;
 import io.whence.remote.UnindexedSource;
 import io.whence.service.call.CallLimits;
@@ -287,5 +289,33 @@ class LagProgressTest {
     groups.setMembership("g", new Membership(GroupKind.CLASSIC, Membership.State.EMPTY, List.of()));
 
     assertThat(call().getSum().getHealth()).isEqualTo(expected);
+  }
+
+  @Test
+  void offsetsExpireWithUnreadRecords_oneWarningGivesTheLastOffsets() {
+    commit("g", 0, 400);
+    commit("g", 1, 1_000);
+    commit("caught-up", 0, 1_000);
+    assertThat(vanishedOffsets()).isEmpty();
+    groups.put(Group.empty("g"));
+    groups.put(Group.empty("caught-up"));
+
+    assertThat(vanishedOffsets(unavailable("source", "prod"))).isEmpty();
+    assertThat(vanishedOffsets(unavailable("group", "g"))).isEmpty();
+    assertThat(vanishedOffsets(unavailable("group", "other")))
+        .singleElement()
+        .asString()
+        .contains("group 'g'", "topic 't'", "offsets.retention.minutes", "{0=400, 1=1000}");
+    assertThat(vanishedOffsets()).isEmpty();
+  }
+
+  private List<String> vanishedOffsets(WhenceException... failures) {
+    groups.failToList(List.of(failures));
+    clock.advance(30_000);
+    return poll().vanishedOffsets();
+  }
+
+  private static WhenceException unavailable(String key, String value) {
+    return WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "unreachable", key, value);
   }
 }
