@@ -81,14 +81,9 @@ public record LagSurvey(
       totals.add(results.measurement, group, later, possiblyAborted);
     }
     if (!possiblyAborted.isEmpty()) {
-      var unused =
-          BrokerWait.block(
-              cancellation,
-              wait ->
-                  results
-                      .measurement
-                      .findAbortedTails(possiblyAborted, peers.get(), wait)
-                      .replaceWith(true));
+      BrokerWait.block(
+          cancellation,
+          wait -> results.measurement.findAbortedTails(possiblyAborted, peers.get(), wait));
     }
     List<String> vanished =
         VanishedOffsets.warnings(results.measurement.polls(), groupsRead, nowMs);

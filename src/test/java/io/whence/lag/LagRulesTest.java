@@ -9,6 +9,8 @@ import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
 import io.whence.model.UnreadRecords;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +29,8 @@ class LagRulesTest {
   private LagStatus status = LagStatus.BEHIND;
   private long end = 100;
   private long committed;
+  private long retentionMs = 4 * 3_600_000;
+  private LagTrend trend;
 
   private Map<LagRule, Verdict> after(int minutes) {
     return poll(2 * minutes);
@@ -37,7 +41,7 @@ class LagRulesTest {
     for (int i = 0; i < count; i++, nowMs += 30_000) {
       var context = new TopicSampler.Context(polls, new AbortedTails(1), nowMs);
       var key = new LagForecaster.Key("g", "t", IsolationLevel.READ_UNCOMMITTED);
-      var retention = Retention.of(Map.of("retention.ms", "14400000"));
+      var retention = Retention.of(Map.of("retention.ms", Long.toString(retentionMs)));
       var sum =
           new TopicPoll(context, new TopicSampler.Subject(key, allowedMs, retention, assignments));
       var unread =
@@ -52,7 +56,7 @@ class LagRulesTest {
                   status == LagStatus.BELOW_START ? UnreadRecords.NONE : unread,
                   nowMs)
               : new PartitionLag(status, -1, bounds, UnreadRecords.NONE, nowMs);
-      var unused = sum.add(Lags.lookup(0), lag);
+      trend = sum.add(Lags.lookup(0), lag).trend();
       verdicts = sum.finish().map(TopicLag::verdicts).orElse(Map.of());
     }
     return verdicts;
@@ -198,5 +202,40 @@ class LagRulesTest {
     assertThat(after(20)).containsEntry(LagRule.STOPPED, Verdict.UNDECIDABLE);
     committed++;
     assertThat(poll(1)).containsEntry(LagRule.STOPPED, Verdict.SATISFIED);
+  }
+
+  @Test
+  void consumerDiesAtNoon_followsTheTimelineInTheManual() {
+    retentionMs = 24 * 3_600_000;
+    nowMs = T - 600_000;
+    while (nowMs <= T) {
+      end += 100;
+      committed = end - 10;
+      assertThat(poll(1)).doesNotContainValue(Verdict.VIOLATED);
+    }
+    Map<String, Duration> firstSeen = new HashMap<>();
+    while (nowMs < T + retentionMs) {
+      Duration elapsed = Duration.ofMillis(nowMs - T);
+      end += 100;
+      Maps.filterValues(poll(1), Verdict.VIOLATED::equals)
+          .keySet()
+          .forEach(rule -> firstSeen.putIfAbsent("rule " + rule, elapsed));
+      firstSeen.putIfAbsent("trend " + trend, elapsed);
+      assignments = NO_MEMBERS;
+    }
+
+    assertThat(firstSeen)
+        .isEqualTo(
+            Map.of(
+                "trend STEADY",
+                Duration.ofSeconds(30),
+                "trend STALLED",
+                Duration.ofMinutes(1),
+                "rule STOPPED",
+                Duration.ofMinutes(10),
+                "rule BEHIND",
+                Duration.ofHours(1).plusSeconds(30),
+                "rule NEAR_RETENTION",
+                Duration.ofHours(18).plusSeconds(30)));
   }
 }

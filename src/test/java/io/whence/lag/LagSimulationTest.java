@@ -104,6 +104,7 @@ class LagSimulationTest {
     assertMissRatesAtMost(0, 0, 0);
   }
 
+  /** The figures in docs/lag.md are from {@code -Dwhence.seed=1798462574}. */
   @Test
   @Tag(Tags.CAMPAIGN)
   void twentySeeds_falseAndLateAlertsAreRare() throws IOException {
