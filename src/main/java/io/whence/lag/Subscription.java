@@ -1,13 +1,14 @@
 package io.whence.lag;
 
+import com.google.common.primitives.ImmutableIntArray;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
-import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a group has left a topic, because Kafka does not report why a member is gone. The
- * group has left once it has been stable without the topic for a minute, unless its members read
- * different topics and the topic's last member left waiting records without a commit. Thread-safe.
+ * group has left once it has been stable without the topic for a minute, unless a member left
+ * waiting records without a commit while other members stayed. Thread-safe.
  */
 final class Subscription {
   /** A group is also stable, for a few seconds, between the rounds of a cooperative rebalance. */
@@ -28,10 +29,20 @@ final class Subscription {
 
   /** The last sample in which a member held the topic. */
   @GuardedBy("this")
-  private OptionalLong heldAtMs = OptionalLong.empty();
+  private long heldAtMs;
 
   @GuardedBy("this")
-  private boolean hadOtherMembers;
+  private boolean wasHeld;
+
+  /**
+   * The members of that sample, until they have been compared with those of a stable group without
+   * the topic.
+   */
+  @GuardedBy("this")
+  private @Nullable ImmutableIntArray members;
+
+  @GuardedBy("this")
+  private boolean lostMember;
 
   @GuardedBy("this")
   private boolean leftRecordsWaiting;
@@ -56,18 +67,18 @@ final class Subscription {
       boolean isComplete,
       long nowMs) {
     if (assignments.topics().contains(topic)) {
-      heldAtMs = OptionalLong.of(nowMs);
-      hadOtherMembers = !assignments.commonTopics().contains(topic);
+      wasHeld = true;
+      heldAtMs = nowMs;
+      members = assignments.memberHashes();
       isConfirmed = false;
+    } else if (members != null && assignments.omits(topic)) {
+      lostMember = assignments.hasLostSomeOf(members);
+      members = null;
     }
-    if (hadOtherMembers) {
-      long lastHeldMs = heldAtMs.orElseThrow();
-      leftRecordsWaiting =
-          (leftRecordsWaiting && !isComplete)
-              || partitions.stream().anyMatch(each -> each.idle().startedBy(lastHeldMs));
-    } else {
-      leftRecordsWaiting = false;
-    }
+    long lastHeldMs = heldAtMs;
+    leftRecordsWaiting =
+        (leftRecordsWaiting && !isComplete)
+            || partitions.stream().anyMatch(each -> each.idle().startedBy(lastHeldMs));
     isConfirmed |= omitted.update(wasOmitted && assignments.omits(topic), nowMs);
     wasOmitted = assignments.omits(topic);
   }
@@ -78,14 +89,19 @@ final class Subscription {
 
   /** Returns the state for assignments that may be newer than the last sample. */
   synchronized State state(String topic, Assignments assignments, long nowMs) {
-    if (assignments.topics().contains(topic) || leftRecordsWaiting) {
+    if (assignments.topics().contains(topic) || wasEvicted(assignments)) {
       return State.SUBSCRIBED;
     }
     if (isConfirmed) {
-      return heldAtMs.isPresent() ? State.LEFT : State.UNEXPLAINED;
+      return wasHeld ? State.LEFT : State.UNEXPLAINED;
     }
-    boolean wasJustHeld =
-        heldAtMs.isPresent() && nowMs - heldAtMs.getAsLong() <= LagForecast.TOLERATED_LAG_MS;
+    boolean wasJustHeld = wasHeld && nowMs - heldAtMs <= LagForecast.TOLERATED_LAG_MS;
     return assignments.omits(topic) && !wasJustHeld ? State.UNCONFIRMED : State.SUBSCRIBED;
+  }
+
+  @GuardedBy("this")
+  private boolean wasEvicted(Assignments assignments) {
+    return leftRecordsWaiting
+        && (members == null ? lostMember : assignments.hasLostSomeOf(members));
   }
 }

@@ -3,11 +3,13 @@ package io.whence.lag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import io.whence.commit.GroupKind;
 import io.whence.commit.Membership;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
+import io.whence.model.TopicPartition;
 import io.whence.model.UnreadRecords;
 import java.time.Duration;
 import java.util.HashMap;
@@ -160,9 +162,29 @@ class LagRulesTest {
   }
 
   @Test
-  void everyMemberMovesToAnotherTopicWithoutACommit_neverAlerts() {
+  void memberChangesItsSubscriptionWithoutACommit_neverAlerts() {
+    var member = new Membership.Member("other", "app", "host", List.of(new TopicPartition("t", 0)));
+    assignments =
+        Assignments.of(new Membership(GroupKind.CLASSIC, Membership.State.STABLE, List.of(member)));
     assertThat(violatedAfter(1)).isEmpty();
     assertLeavingRaisesNoAlert();
+  }
+
+  @Test
+  void listenersAreKilledAndRedeployedWithoutTheTopic_neverAlerts() {
+    assignments = Assignments.of(Lags.listeners("t", "retired"));
+    assertThat(violatedAfter(1)).isEmpty();
+    assertLeavingRaisesNoAlert();
+  }
+
+  @Test
+  void otherMembersRestartAfterAnEviction_alertContinues() {
+    assignments = TWO_LISTENERS;
+    assertThat(violatedAfter(1)).isEmpty();
+    assignments = Lags.holding("other", 1);
+    assertThat(violatedAfter(10)).containsExactly(LagRule.STALLED);
+    assignments = Lags.holding("restarted", 1);
+    assertThat(violatedAfter(20)).containsExactly(LagRule.STALLED);
   }
 
   private void assertLeavingRaisesNoAlert() {

@@ -1,6 +1,7 @@
 package io.whence.lag;
 
 import com.google.common.collect.Maps;
+import com.google.common.primitives.ImmutableIntArray;
 import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
 import io.whence.commit.GroupOffsets;
@@ -90,7 +91,7 @@ public final class Lags {
     return new LagLookup(new TopicPartition("t", partition), Optional.empty());
   }
 
-  /** Returns the assignments of one member that holds a whole topic. */
+  /** Returns the assignments of one member that holds a whole topic and is named after it. */
   static Assignments holding(String topic, int partitions) {
     return new Assignments(
         OptionalInt.of(1),
@@ -98,7 +99,7 @@ public final class Lags {
             .mapToObj(each -> new TopicPartition(topic, each))
             .collect(Collectors.toSet()),
         Set.of(topic),
-        Set.of(topic),
+        ImmutableIntArray.of(topic.hashCode()),
         true);
   }
 
