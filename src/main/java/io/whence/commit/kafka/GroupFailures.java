@@ -11,7 +11,6 @@ import java.util.function.Function;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.protocol.types.SchemaException;
 
 /**
  * Converts Kafka's exceptions to the errors that Whence returns to its clients. Each error message
@@ -41,7 +40,8 @@ final class GroupFailures {
     if (cause instanceof TopicAuthorizationException) {
       advice =
           "it reads a topic that Whence may not describe, so Kafka hides its members; grant Describe on every topic that the group reads";
-    } else if (cause instanceof SchemaException) {
+    } else if (cause.getClass().getSimpleName().equals("SchemaException")) {
+      // The class is internal to kafka-clients.
       advice =
           "a member's assignment is not in the consumer protocol's format; fix or upgrade the group's client library";
     } else {
