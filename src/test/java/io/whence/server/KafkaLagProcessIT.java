@@ -292,7 +292,6 @@ class KafkaLagProcessIT {
     KafkaTopics.create(admin, new NewTopic("late", 1, (short) 1).configs(oneDay));
     produce("late", 1, 1, 48, 1);
     commit("late", "late", 0, 2);
-    deleteBefore("late", 2);
     // Each batch has 70 bytes, so that a quarter of the limit is unread.
     KafkaTopics.create(
         admin, new NewTopic("full", 1, (short) 1).configs(Map.of("retention.bytes", "280")));
@@ -303,6 +302,9 @@ class KafkaLagProcessIT {
         () ->
             assertThat(gauge("retention_margin_seconds", "lean", "late"))
                 .isCloseTo(23 * 3_600.0, HALF_AN_HOUR));
+    // Without its predecessor, nothing shows that the late record shares a segment with newer ones.
+    deleteBefore("late", 2);
+    eventually(() -> assertThat(gauge("retention_margin_seconds", "lean", "late")).isZero());
     eventually(
         () ->
             assertThat(gauge("retention_margin_seconds", "lean", "full"))
