@@ -2,23 +2,30 @@ package io.whence.lag;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
+import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PeerViews;
 import io.whence.model.HeapShare;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
+import io.whence.model.WhenceException;
 import io.whence.remote.UnreadCache;
 import io.whence.resolve.LogView;
+import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Measures consumer lag for one source (such as a Kafka cluster). The periodic polls and the
- * GetGroupLag calls share fetched timestamps and the history. They keep separate samples, so that
- * callers cannot affect an alert. The state is limited to a fraction of the heap. Thread-safe.
+ * GetGroupLag calls share fetched timestamps, aborted ranges and the history. They keep separate
+ * samples, so that callers cannot affect an alert. The state is limited to a fraction of the heap.
+ * Thread-safe.
  */
 public final class LagMonitor {
   private static final int MAX_PARTITIONS =
@@ -66,7 +73,7 @@ public final class LagMonitor {
   /** Reads the clock. If it was set back, the samples are discarded. */
   public synchronized long nowMs() {
     long nowMs = clock.millis();
-    if (lastMs - nowMs > PartitionProgress.MIN_STALL_MS) {
+    if (lastMs - nowMs > LagConditions.MIN_STALL_MS) {
       polls = new LagForecaster(MAX_PARTITIONS);
       calls = new LagForecaster(maxCalledPartitions);
     }
@@ -75,23 +82,21 @@ public final class LagMonitor {
   }
 
   /**
-   * Starts measuring the lag in the given topics, as a poll if the lookups run in the background.
-   * The caller must already have checked that the topics' metadata is up to date.
+   * Starts measuring the lag in the given topics. The caller must already have checked that the
+   * topics' metadata is up to date.
    *
    * @param timeMs when the committed offsets were read, according to {@link #nowMs}
    */
   public Uni<Measurement> measure(
       LogSource source, Collection<String> topics, LookupOptions options, long timeMs) {
-    boolean isPoll = options.background();
     LagForecaster polled = polls;
-    var context = new TopicLagSum.Context(isPoll ? polled : calls, polled, abortedTails, timeMs);
-    return (isPoll ? polledRetention : calledRetention)
+    LagForecaster called = calls;
+    return (options.background() ? polledRetention : calledRetention)
         .read(source, topics, timeMs, options.brokerWait())
-        .map(retention -> new Measurement(this, source, retention, options.isolation(), context));
-  }
-
-  AbortedTails abortedTails() {
-    return abortedTails;
+        .map(
+            retention ->
+                new Measurement(
+                    this, source, retention, options.isolation(), polled, called, timeMs));
   }
 
   /** See {@link LagForecaster#endPoll}. */
@@ -106,7 +111,9 @@ public final class LagMonitor {
       LogSource source,
       Map<String, Retention> retentionByTopic,
       IsolationLevel isolation,
-      TopicLagSum.Context context) {
+      LagForecaster polls,
+      LagForecaster calls,
+      long timeMs) {
     /** See {@link LagReader#lag}. */
     public PartitionLag lag(LagLookup lookup, LogView log, long nowMs) {
       String topic = lookup.partition().topic();
@@ -118,29 +125,76 @@ public final class LagMonitor {
       committed.ifPresent(
           offset -> SegmentAges.requestFromPeer(log, offset.nextOffset(), maxAgeMs));
       PartitionLag lag = LagReader.lag(committed, topicId, log, nowMs, view);
-      return monitor.segmentAges.addTo(lag, topic, log, maxAgeMs);
+      return monitor.segmentAges.addTo(lag, lookup.partition(), log, maxAgeMs);
+    }
+
+    /** Repeats lookups as a read committed consumer, so that later samples skip aborted records. */
+    public Uni<Void> findAbortedTails(
+        Collection<LagLookup> keys, PeerViews peers, BrokerWait wait) {
+      LookupOptions options = LagSurvey.options(IsolationLevel.READ_COMMITTED, peers, wait);
+      return readAll(PartitionLookups.openWithCachedMetadata(source, options), List.copyOf(keys))
+          .invoke(
+              lags -> {
+                for (LagLookup key : keys) {
+                  try {
+                    monitor.abortedTails.add(key.partition(), lags.apply(key));
+                  } catch (WhenceException e) {
+                    wait.cancellation()
+                        .check(); // The records keep waiting, so they are checked again.
+                  }
+                }
+              })
+          .replaceWithVoid();
+    }
+
+    Uni<Function<LagLookup, PartitionLag>> readAll(PartitionLookups lookups, List<LagLookup> keys) {
+      return LagLookup.runAll(
+          lookups,
+          keys,
+          FreshnessRule.<LagLookup, PartitionLag>always(),
+          (key, partition) -> {
+            // Force a new log snapshot, because the segment files of an earlier snapshot may be
+            // deleted during a slow poll.
+            lookups.reads().discard(key.partition());
+            return lag(key, partition.view(), timeMs);
+          },
+          // Another node's index may start after the committed offset.
+          failure -> source.cluster().isPresent() && lookups.reads().canFallBack(failure));
     }
 
     public long allowedDelayMs(String group) {
       return monitor.delays.of(group);
     }
 
-    /** Starts collecting a group's lag in a topic. */
-    public TopicLagSum sum(String group, String topic, Assignments assignments) {
+    /** Starts collecting a group's lag in a topic for the metrics and alerts. */
+    TopicPoll poll(String group, String topic, Assignments assignments) {
+      return new TopicPoll(context(polls), subject(group, topic, assignments));
+    }
+
+    /** Starts collecting a group's lag in a topic for a response. */
+    public TopicCall call(String group, String topic, Assignments assignments) {
+      return new TopicCall(context(calls), subject(group, topic, assignments), polls);
+    }
+
+    private TopicSampler.Context context(LagForecaster samples) {
+      return new TopicSampler.Context(samples, monitor.abortedTails, timeMs);
+    }
+
+    private TopicSampler.Subject subject(String group, String topic, Assignments assignments) {
       var key = new LagForecaster.Key(group, topic, isolation);
-      return new TopicLagSum(context, key, allowedDelayMs(group), retention(topic), assignments);
+      return new TopicSampler.Subject(key, allowedDelayMs(group), retention(topic), assignments);
     }
 
     /** Records the total lag of a whole topic, if it is complete and read uncommitted. */
     public void addToHistory(String group, String topic, LagSum sum) {
       if (isolation == IsolationLevel.READ_UNCOMMITTED && sum.isComplete()) {
-        monitor.history.add(group, topic, context.timeMs(), sum);
+        monitor.history.add(group, topic, timeMs, sum);
       }
     }
 
     /** Returns the samples of the last hour, oldest first. */
     public List<LagHistory.Sample> history(String group, String topic) {
-      return monitor.history.samplesOf(group, topic, context.timeMs());
+      return monitor.history.samplesOf(group, topic, timeMs);
     }
 
     private Retention retention(String topic) {

@@ -1,5 +1,6 @@
 package io.whence.service.group;
 
+import com.google.common.collect.Maps;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DescribedGroups;
@@ -16,7 +17,7 @@ import io.whence.lag.LagReader;
 import io.whence.lag.LagStatus;
 import io.whence.lag.LagSum;
 import io.whence.lag.PartitionLag;
-import io.whence.lag.TopicLagSum;
+import io.whence.lag.TopicCall;
 import io.whence.log.LogSnapshot;
 import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
@@ -185,6 +186,7 @@ public final class LagHandler {
     private final PartitionBudget budget;
     private final EnumMap<LagStatus, Long> statusCounts = new EnumMap<>(LagStatus.class);
     private final Set<LagLookup> belowStart = new HashSet<>();
+    private final Set<LagLookup> possiblyAborted = new HashSet<>();
     private FetchedGroups later = name -> Optional.empty();
 
     Call(
@@ -239,7 +241,25 @@ public final class LagHandler {
               .acceptingStaleLogIf(this::hasCommittedOffset);
       return LagLookup.runAll(lookups, keys, rule, this::computeLag, failure -> false)
           .call(() -> readAgainIfBelowStart(selected).invoke(groups -> later = groups))
-          .map(rows -> response(selected, rows));
+          .chain(rows -> respondWithoutAborted(selected, rows))
+          .invoke(this::reportMetrics);
+    }
+
+    /**
+     * Judges the rows again after a check for aborted records. The second pass adds no samples,
+     * because it has the same time.
+     */
+    private Uni<GetGroupLagResponse> respondWithoutAborted(
+        List<ExpandedQuery> selected, Function<LagLookup, PartitionLagResult> rows) {
+      GetGroupLagResponse response = response(selected, rows);
+      if (possiblyAborted.isEmpty()) {
+        return Uni.createFrom().item(response);
+      }
+      statusCounts.clear();
+      return measurement
+          .findAbortedTails(
+              possiblyAborted, PeerReplicas.oneRound(scope.peers()), scope.brokerWait())
+          .replaceWith(() -> response(selected, rows));
     }
 
     private Uni<FetchedGroups> readAgainIfBelowStart(List<ExpandedQuery> selected) {
@@ -270,11 +290,7 @@ public final class LagHandler {
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
       for (ExpandedQuery query : selected) {
-        GroupLag.Builder result = result(query, lags);
-        if (request.getIncludeMembers() && result.hasSum()) {
-          LagHealths.addTo(result, scope.serverTimeMs());
-        }
-        response.addResults(result);
+        response.addResults(result(query, lags));
       }
       response.putAllEventTimes(
           EventTimeFields.of(
@@ -283,7 +299,6 @@ public final class LagHandler {
                   .flatMap(group -> group.getPartitionsList().stream())
                   .filter(Call::isTopicServed)
                   .map(row -> row.getTopic())));
-      reportMetrics();
       return response.build();
     }
 
@@ -327,15 +342,15 @@ public final class LagHandler {
         GroupLag.Builder result) {
       Assignments assignments = selected.members().assignments();
       LagSum sum = new LagSum();
-      Map<String, TopicLagSum> topicSums = new TreeMap<>();
+      Map<String, TopicCall> topicSums = new TreeMap<>();
       Map<TopicPartition, LagForecast> forecasts = new HashMap<>();
       for (LagLookup lookup : selected.lookups()) {
         TopicPartition partition = lookup.partition();
         PartitionLagResult row = lagOrError(selected.name(), lookup, lags);
         statusCounts.merge(row.lag().status(), 1L, Long::sum);
-        TopicLagSum topicSum =
+        TopicCall topicSum =
             topicSums.computeIfAbsent(
-                partition.topic(), topic -> measurement.sum(selected.name(), topic, assignments));
+                partition.topic(), topic -> measurement.call(selected.name(), topic, assignments));
         // A partition requested twice has two results but counts once in the sum.
         LagForecast forecast = forecasts.get(partition);
         if (forecast == null) {
@@ -350,11 +365,24 @@ public final class LagHandler {
         result.addPartitions(message);
       }
       sum.judgeByTopics(finish(selected, topicSums, result));
-      return result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded()));
+      result.setSum(LagProtos.sum(sum, request.getScan().getAllowBounded()));
+      addHealths(result, topicSums);
+      return result;
+    }
+
+    private void addHealths(GroupLag.Builder result, Map<String, TopicCall> topicSums) {
+      if (request.getIncludeMembers()) {
+        LagHealths.addTo(
+            result,
+            Maps.filterValues(topicSums, TopicCall::isCommitting)::containsKey,
+            scope.serverTimeMs());
+      }
+      Set<TopicPartition> alarming = LagHealths.alarming(result);
+      topicSums.values().forEach(topic -> possiblyAborted.addAll(topic.possiblyAborted(alarming)));
     }
 
     private List<LagSum> finish(
-        ExpandedQuery selected, Map<String, TopicLagSum> topicSums, GroupLag.Builder result) {
+        ExpandedQuery selected, Map<String, TopicCall> topicSums, GroupLag.Builder result) {
       List<LagSum> totals = new ArrayList<>();
       topicSums.forEach(
           (topic, topicSum) -> {

@@ -13,14 +13,18 @@ import io.whence.lag.LagPollResult;
 import io.whence.lag.LagRule;
 import io.whence.lag.Lags;
 import io.whence.lag.TopicLag;
+import io.whence.lag.Verdict;
 import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.remote.FakeBrokers;
 import io.whence.remote.UnindexedSource;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.OpenSources;
 import io.whence.source.SourceCatalog;
+import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.ManualClock;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GroupLag;
@@ -34,6 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the trends, history and cache of successive lag polls and calls, on unindexed partitions.
@@ -43,7 +49,7 @@ class LagProgressTest {
 
   private final ManualClock clock = new ManualClock(T + 5_000);
   private final FakeBrokers broker = FakeBrokers.ordered(T, 100);
-  private final UnindexedSource source = new UnindexedSource(broker, 2, null);
+  private UnindexedSource source = new UnindexedSource(broker, 2, null);
   private final KnownGroups groups = new KnownGroups();
   private final LagMonitors monitors = new LagMonitors(clock);
 
@@ -137,7 +143,7 @@ class LagProgressTest {
     clock.advance(2_000);
 
     assertThat(call().getSum().getTrend()).isEqualTo(LagTrend.LAG_TREND_STALLED);
-    assertThat(poll().lags().get(0).verdicts()).containsEntry(LagRule.STOPPED, true);
+    assertThat(poll().lags().get(0).verdicts()).containsEntry(LagRule.STOPPED, Verdict.VIOLATED);
   }
 
   @Test
@@ -210,7 +216,9 @@ class LagProgressTest {
     List<TopicLag> lags = poll().lags();
 
     assertThat(broker.fetchedBytes).isZero();
-    assertThat(lags).hasSize(18).allMatch(lag -> lag.timeLagMs() == 4_000 + lag.offsetLag());
+    assertThat(lags)
+        .hasSize(18)
+        .allMatch(lag -> lag.timeLagMs().orElseThrow() == 4_000 + lag.offsetLag().orElseThrow());
     assertThat(source.requestedIndexes).isEmpty();
   }
 
@@ -220,6 +228,94 @@ class LagProgressTest {
     commit("g", 1, 400);
     broker.scanBytes = 0;
 
-    assertThat(poll().lags().get(0).timeLagMsIfKnown()).isEmpty();
+    assertThat(poll().lags().get(0).timeLagMs()).isEmpty();
+  }
+
+  @Test
+  void listenerIsEvictedBetweenCalls_topicIsStoppedWithoutPolls() {
+    commit("g", 0, 400);
+    groups.setMembership("g", Lags.listeners("t", "other"));
+    var query =
+        GroupQuery.newBuilder().setGroup("g").addTopics(TopicPartitions.newBuilder().setTopic("t"));
+    for (int i = 0; i < 20; i++) {
+      assertThat(call(query).getPartitions(0).getUnsubscribed()).isFalse();
+      groups.setMembership("g", Lags.listeners("other"));
+      clock.advance(30_000);
+    }
+
+    assertThat(call(query).getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_STOPPED);
+  }
+
+  @Test
+  void jobWithoutMembersCommitsEveryThreeMinutes_isStoppedOnlyOnceItsCommitsEnd() {
+    groups.setMembership("g", new Membership(GroupKind.SIMPLE, Membership.State.EMPTY, List.of()));
+    for (int i = 0; i < 60; i++) {
+      commit("g", 0, i / 6);
+      assertThat(call().getSum().getHealth()).isNotEqualTo(LagHealth.LAG_HEALTH_STOPPED);
+      clock.advance(30_000);
+    }
+    clock.advance(180_000);
+
+    assertThat(call().getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_STOPPED);
+  }
+
+  private void commitBeforeTransaction(boolean aborted) {
+    byte[] records = BatchBuilder.batch(0).producer(7, 0).transactional().records(T, T).build();
+    byte[] marker = aborted ? BatchBuilder.abort(2, 7, 0, T) : BatchBuilder.commit(2, 7, 0, T);
+    source = new UnindexedSource(new FakeBrokers(List.of(List.of(records, marker)), 0), 1, null);
+    commit("g", 0, 0);
+    clock.advance(3_600_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, LAG_HEALTH_HEALTHY", "false, LAG_HEALTH_STUCK"})
+  void runningGroupBeforeATransaction_isStuckWithoutPollsUnlessItWasAborted(
+      boolean aborted, LagHealth expected) {
+    commitBeforeTransaction(aborted);
+    groups.setMembership("g", Lags.listeners("t"));
+    assertThat(call().getSum().getHealth()).isEqualTo(LagHealth.LAG_HEALTH_MEASURING);
+
+    for (int i = 0; i < 2; i++) {
+      clock.advance(600_000);
+      assertThat(call().getSum().getHealth()).isEqualTo(expected);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, LAG_HEALTH_HEALTHY", "false, LAG_HEALTH_STOPPED"})
+  void emptyGroupBeforeATransaction_isStoppedInOneCallUnlessItWasAborted(
+      boolean aborted, LagHealth expected) {
+    commitBeforeTransaction(aborted);
+    groups.setMembership("g", new Membership(GroupKind.CLASSIC, Membership.State.EMPTY, List.of()));
+
+    assertThat(call().getSum().getHealth()).isEqualTo(expected);
+  }
+
+  @Test
+  void offsetsExpireWithUnreadRecords_oneWarningGivesTheLastOffsets() {
+    commit("g", 0, 400);
+    commit("g", 1, 1_000);
+    commit("caught-up", 0, 1_000);
+    assertThat(vanishedOffsets()).isEmpty();
+    groups.put(Group.empty("g"));
+    groups.put(Group.empty("caught-up"));
+
+    assertThat(vanishedOffsets(unavailable("source", "prod"))).isEmpty();
+    assertThat(vanishedOffsets(unavailable("group", "g"))).isEmpty();
+    assertThat(vanishedOffsets(unavailable("group", "other")))
+        .singleElement()
+        .asString()
+        .contains("group 'g'", "topic 't'", "offsets.retention.minutes", "{0=400, 1=1000}");
+    assertThat(vanishedOffsets()).isEmpty();
+  }
+
+  private List<String> vanishedOffsets(WhenceException... failures) {
+    groups.failToList(List.of(failures));
+    clock.advance(30_000);
+    return poll().vanishedOffsets();
+  }
+
+  private static WhenceException unavailable(String key, String value) {
+    return WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "unreachable", key, value);
   }
 }
