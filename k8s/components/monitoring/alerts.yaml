@@ -307,9 +307,10 @@ spec:
         - record: job:whence_group_lag_violated:last
           expr: >-
             job:whence_group_lag_violated:max
-            or max by (namespace, job, source, group, topic, rule) (last_over_time(job:whence_group_lag_violated:last{group!="_other"}[3h])) == 1
-            and ignoring (rule) (max by (namespace, job, source, group, topic) (whence_group_lag_offsets)
-            or max by (namespace, job, source, group, topic) (whence_group_lag_uncommitted_offsets))
+            or max by (namespace, job, source, group, topic, rule) (last_over_time(job:whence_group_lag_violated:last{group!="_other",rule!="no_commit"}[3h])) == 1
+            and ignoring (rule) max by (namespace, job, source, group, topic) (whence_group_lag_offsets)
+            or max by (namespace, job, source, group, topic, rule) (last_over_time(job:whence_group_lag_violated:last{group!="_other",rule="no_commit"}[3h])) == 1
+            and ignoring (rule) max by (namespace, job, source, group, topic) (whence_group_lag_uncommitted_offsets)
         - alert: WhenceGroupBehind
           expr: >-
             max by (namespace, job, source, group, topic) (last_over_time(whence_group_lag_seconds[10m]))

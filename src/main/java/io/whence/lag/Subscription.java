@@ -34,6 +34,10 @@ final class Subscription {
   @GuardedBy("this")
   private boolean wasHeld;
 
+  /** A group that was stopped and has returned without the topic has had no eviction. */
+  @GuardedBy("this")
+  private boolean wasEmpty;
+
   /**
    * The members of that sample, until they have been compared with those of a stable group without
    * the topic.
@@ -75,6 +79,7 @@ final class Subscription {
       lostMember = assignments.hasLostSomeOf(members);
       members = null;
     }
+    wasEmpty |= !assignments.mayHaveMembers();
     long lastHeldMs = heldAtMs;
     leftRecordsWaiting =
         (leftRecordsWaiting && !isComplete)
@@ -93,7 +98,7 @@ final class Subscription {
       return State.SUBSCRIBED;
     }
     if (isConfirmed) {
-      return wasHeld ? State.LEFT : State.UNEXPLAINED;
+      return wasHeld || wasEmpty ? State.LEFT : State.UNEXPLAINED;
     }
     boolean wasJustHeld = wasHeld && nowMs - heldAtMs <= LagForecast.TOLERATED_LAG_MS;
     return assignments.omits(topic) && !wasJustHeld ? State.UNCONFIRMED : State.SUBSCRIBED;

@@ -187,6 +187,14 @@ class LagRulesTest {
     assertThat(violatedAfter(20)).containsExactly(LagRule.STALLED);
   }
 
+  @Test
+  void stoppedGroupReturnsWithoutTheTopic_alertEnds() {
+    assignments = NO_MEMBERS;
+    assertThat(violatedAfter(11)).containsExactly(LagRule.STOPPED);
+    assignments = Lags.holding("other", 1);
+    assertThat(after(3).values()).containsOnly(Verdict.SATISFIED);
+  }
+
   private void assertLeavingRaisesNoAlert() {
     assignments = Lags.holding("other", 1);
     for (int i = 0; i < 500; i++) {
