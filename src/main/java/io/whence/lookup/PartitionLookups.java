@@ -131,6 +131,13 @@ public final class PartitionLookups {
     return lookupsWithoutPeers;
   }
 
+  /** Returns an instance with the same views whose lookups start no on-demand index. */
+  public PartitionLookups withoutIndexRequests() {
+    PartitionLookups lookups = new PartitionLookups(reads, options.withoutIndexRequests());
+    lookups.views = views();
+    return lookups;
+  }
+
   /** Returns the request's topics and local snapshots. */
   public PartitionReads reads() {
     return reads;

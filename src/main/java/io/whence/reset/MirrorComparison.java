@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether a mirror has the records that a group has not read in the original partition. The
- * mirror must have the oldest unread timestamp, and at least as many records as the original from
- * that timestamp to the original's newest. Contents are not compared, so other records in that
- * period, such as duplicates, can hide a loss. Not thread-safe.
+ * mirror must have the timestamps of the oldest and the last unread record, and at least as many
+ * records as the original from the oldest to the original's newest. Contents are not compared, so
+ * other records in that period, such as duplicates, can hide a loss. Not thread-safe.
  *
  * @param committedOffset the group's offset in the original
  * @param unread the unread records; there is at least one, and all have timestamps
@@ -42,6 +42,9 @@ record MirrorComparison(
     try {
       findMissingStart(mirrorLog, findings);
       findMissingRecords(mirrorLog, findings);
+      if (findings.isEmpty()) {
+        findMissingEnd(mirrorLog, findings);
+      }
     } catch (WhenceException e) {
       if (e.reason() == ErrorReason.DEADLINE_EXCEEDED) {
         throw e;
@@ -100,13 +103,27 @@ record MirrorComparison(
     }
   }
 
+  /** Duplicates can make up the count of a mirror that is behind. */
+  private void findMissingEnd(LogView mirrorLog, List<String> findings) {
+    RecordStamp last = find(visibleLog, new Position.AtOrBefore(Long.MAX_VALUE));
+    long lastMs = last == null ? unread.minTimestampMs() : last.timestampMs();
+    RecordStamp first = find(mirrorLog, new Position.AtOrAfter(lastMs));
+    if (first == null || (first.timestampMs() != lastMs && count(lastMs, lastMs, mirrorLog) == 0)) {
+      findings.add("lacks the last unread record, from " + Instant.ofEpochMilli(lastMs));
+    }
+  }
+
   private static @Nullable RecordStamp find(LogView log, Position position) {
     return log.resolve(position).value().record();
   }
 
   /** Counts the records from the oldest unread timestamp to {@code lastMs}, inclusive. */
   private long countUpTo(long lastMs, LogView log) {
-    TimeWindow period = new TimeWindow(unread.minTimestampMs(), LongMath.saturatedAdd(lastMs, 1));
+    return count(unread.minTimestampMs(), lastMs, log);
+  }
+
+  private static long count(long firstMs, long lastMs, LogView log) {
+    TimeWindow period = new TimeWindow(firstMs, LongMath.saturatedAdd(lastMs, 1));
     WindowResolution found = log.resolveWindow(RESOLVER, period).value();
     return found.recordCount() - found.outsideCount();
   }

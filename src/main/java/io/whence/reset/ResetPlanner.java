@@ -135,10 +135,13 @@ public final class ResetPlanner {
             plans ->
                 translator == null
                     ? Uni.createFrom().item(plans)
-                    : lookups.run(
-                        request.partitions(),
-                        FreshnessRule.<TopicPartition, PlannedReset>never(),
-                        (partition, log) -> translator.withGapWarnings(plans.of(partition), log)))
+                    : lookups
+                        .withoutIndexRequests()
+                        .run(
+                            request.partitions(),
+                            FreshnessRule.<TopicPartition, PlannedReset>never(),
+                            (partition, log) ->
+                                translator.withGapWarnings(plans.of(partition), log)))
         .map(plans -> request.partitions().stream().map(plans::of).toList());
   }
 }

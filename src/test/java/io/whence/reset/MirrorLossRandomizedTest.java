@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -58,6 +59,21 @@ class MirrorLossRandomizedTest {
       }
     }
     assertThat(losses > LOGS).as("%s moves lost records", losses).isEqualTo(kind != Kind.COMPLETE);
+  }
+
+  @Test
+  void mirrorIsBehindButHasDuplicates_isMarked() {
+    try (PlannerLogs origin = new PlannerLogs().log(0, 0, "0:10 | 1:20 | 2:30");
+        PlannerLogs mirror = new PlannerLogs().log(0, 0, "0:10 | 1:20 | 2:20 | 3:40")) {
+      origin.offsets.put("a", ORDERS, 0);
+
+      PlannedReset plan =
+          mirror
+              .plan(new ResetTarget.OfSourceGroup(origin.source, origin.group("a")), ORDERS)
+              .get(0);
+
+      assertThat(plan.warnings()).anyMatch(text -> text.contains("lacks the last unread record"));
+    }
   }
 
   /** Returns whether the move loses a record. */

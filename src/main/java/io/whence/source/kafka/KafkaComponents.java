@@ -134,7 +134,6 @@ final class KafkaComponents {
     this.bandwidth = newBandwidth();
     this.indexDemand = newIndexDemand();
     this.fetchDemand = new FetchDemand(options.timing(), System::nanoTime);
-    // The "lanes" setting is the number of replica fetchers.
     this.fetchers = startFetchers(processLock == null ? 0 : options.lanes());
     this.configuredStart = startOffsets(options.limits().clamp(options.start()));
     this.earliestStart = startOffsets(new StartPoint.Earliest());
@@ -190,6 +189,7 @@ final class KafkaComponents {
     return new Rebalancer(name, options, clients, membership, components);
   }
 
+  /** The "lanes" setting is the number of replica fetchers. */
   private ReplicaFetchers startFetchers(int count) {
     return new ReplicaFetchers(
         IntStream.range(0, count)
