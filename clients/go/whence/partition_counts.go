@@ -10,14 +10,24 @@ import (
 // programs copy and construct themselves.
 var seenCounts = partitionCounts{sorted: map[string][]int32{}}
 
+const maxCountedTopics = 10_000
+
 type partitionCounts struct {
 	mutex  sync.Mutex
 	sorted map[string][]int32
+	topics []string // The keys of sorted, oldest first.
 }
 
 func (p *partitionCounts) record(topic string, count int32) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
+	if p.sorted[topic] == nil {
+		p.topics = append(p.topics, topic)
+	}
+	if len(p.topics) > maxCountedTopics {
+		delete(p.sorted, p.topics[0])
+		p.topics = p.topics[1:]
+	}
 	if index, found := slices.BinarySearch(p.sorted[topic], count); !found {
 		p.sorted[topic] = slices.Insert(p.sorted[topic], index, count)
 	}

@@ -6,13 +6,17 @@ start offsets, which programs copy and construct themselves.
 
 import threading
 
+_MAX_TOPICS = 10_000
+
 _lock = threading.Lock()
 _seen: dict[str, set[int]] = {}
 
 
 def record(topic: str, count: int) -> None:
     with _lock:
-        _seen.setdefault(topic, set()).add(count)
+        _seen[topic] = _seen.pop(topic, set()) | {count}
+        if len(_seen) > _MAX_TOPICS:
+            del _seen[next(iter(_seen))]
 
 
 def including(topic: str, partition: int) -> int:

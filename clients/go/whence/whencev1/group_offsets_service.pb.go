@@ -444,7 +444,8 @@ const (
 	LagHealth_LAG_HEALTH_NO_COMMIT LagHealth = 5
 	// An offset is beyond the end offset.
 	LagHealth_LAG_HEALTH_AHEAD_OF_END LagHealth = 6
-	// Records are unread, and there is no consumer.
+	// A partition is stalled, and no member holds it. Without a trend or a recent commit, it suffices
+	// that all members have left and the time lag has reached the allowed delay.
 	LagHealth_LAG_HEALTH_STOPPED LagHealth = 7
 	// The lag is growing.
 	LagHealth_LAG_HEALTH_FALLING_BEHIND LagHealth = 8
@@ -3120,7 +3121,7 @@ type PartitionLag struct {
 	CatchUpMs *int64 `protobuf:"varint,22,opt,name=catch_up_ms,json=catchUpMs,proto3,oneof" json:"catch_up_ms,omitempty"`
 	// The least time until retention can delete the next unread record if the group does not advance,
 	// in milliseconds. 0 if it may already. The record can last longer, because Kafka deletes whole
-	// segments. A late record counts with the timestamps of its neighbors. Unset if there is no
+	// segments. A late record counts with the timestamp of its predecessor. Unset if there is no
 	// unread record, retention is unlimited, or a limit cannot be evaluated. retention.bytes needs a
 	// minute of unread records and a log that is known to be half full and is not tiered. Otherwise, the
 	// margin is 0 once retention.ms alone puts the record at risk.
@@ -3133,8 +3134,9 @@ type PartitionLag struct {
 	// The milliseconds since the replica was last in sync with its leader. Records appended since then
 	// may be missing from the lag. Set only with accept_staleness_ms.
 	ReplicaStalenessMs *int64 `protobuf:"varint,26,opt,name=replica_staleness_ms,json=replicaStalenessMs,proto3,oneof" json:"replica_staleness_ms,omitempty"`
-	// Whether the group has left the topic: when it was last seen stable, it held only partitions of
-	// other topics. The lag counts in the sums, but has no trend, retention margin or health.
+	// Whether the group has left the topic: it has been stable with only partitions of other topics,
+	// and Whence has not seen an eviction, as docs/lag.md defines it.
+	// The lag counts in the sums, but has no trend, retention margin or health.
 	Unsubscribed  bool `protobuf:"varint,27,opt,name=unsubscribed,proto3" json:"unsubscribed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -1,9 +1,9 @@
 package io.whence.client;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.TreeSet;
 
 /**
  * The partition counts that this process has seen in lookups of start offsets. {@link SeekOnce}
@@ -11,19 +11,23 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * part of {@link StartOffsets}, which programs construct themselves. Thread-safe.
  */
 final class PartitionCounts {
-  private static final Map<String, NavigableSet<Integer>> SEEN = new ConcurrentHashMap<>();
+  private static final int MAX_TOPICS = 10_000;
+  private static final Map<String, NavigableSet<Integer>> SEEN = new LinkedHashMap<>();
 
   private PartitionCounts() {}
 
-  static void record(String topic, int count) {
-    SEEN.computeIfAbsent(topic, key -> new ConcurrentSkipListSet<>()).add(count);
+  static synchronized void record(String topic, int count) {
+    SEEN.computeIfAbsent(topic, key -> new TreeSet<>()).add(count);
+    if (SEEN.size() > MAX_TOPICS) {
+      SEEN.remove(SEEN.keySet().iterator().next());
+    }
   }
 
   /**
    * Returns the smallest count that includes a partition, so that a later lookup or another cluster
    * never hides an added one. Without such a count, the partition is taken to be the last.
    */
-  static int including(String topic, int partition) {
+  static synchronized int including(String topic, int partition) {
     NavigableSet<Integer> counts = SEEN.get(topic);
     Integer count = counts == null ? null : counts.higher(partition);
     return count == null ? partition + 1 : count;
