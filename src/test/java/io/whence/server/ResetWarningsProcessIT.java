@@ -131,8 +131,11 @@ class ResetWarningsProcessIT {
     String group = "moved-" + mirror;
     commit(group, "orders", 40);
 
+    CliRun preview =
+        move(group, "orders", mirror, "--dry-run --format csv --scan-budget " + budget);
     CliRun moved = move(group, "orders", mirror, "--apply --scan-budget " + budget);
 
+    assertThat(preview.err()).contains(warning);
     assertThat(moved.out()).contains(warning);
     assertThat(committed(group, mirror).offset()).isEqualTo(offset);
   }

@@ -55,7 +55,7 @@ record ResetOutput(
       if (!output.json() || plansHidden) {
         GroupWarnings.printAlways(plan.getGroup(), plan.getWarningsList(), output);
       }
-      if (plansHidden) {
+      if (plansHidden || output.format() == Format.csv) {
         GroupWarnings.printPartitionWarnings(plan, output);
       }
       fallbacks.printDecisions(plan, output);

@@ -48,7 +48,7 @@ public record Watch(Duration interval, long rounds, Pause pause) {
     return exitCode;
   }
 
-  private static int runRound(OutputOptions output, Round round, boolean first) {
+  private int runRound(OutputOptions output, Round round, boolean first) {
     Result result;
     try {
       result = round.query();
@@ -61,7 +61,7 @@ public record Watch(Duration interval, long rounds, Pause pause) {
       output.err().flush();
       return failure.exitCode();
     }
-    if (output.isTerminal()) {
+    if (output.isTerminal() && !interval.isZero()) {
       output.out().print(CLEAR);
     }
     return result.print();

@@ -302,7 +302,9 @@ final class LocalKafka implements LocalSource {
                   "Check the brokers and the network path to them.")
               : new BrokerUnreachableException(
                   problem,
-                  "Check --bootstrap-server. A TLS or SASL listener also needs --command-config FILE.");
+                  problem.contains("Authentication failed")
+                      ? "Check the credentials in --command-config, and any variables that it refers to."
+                      : "Check --bootstrap-server. A TLS or SASL listener also needs --command-config FILE.");
       // Do not probe after an authentication error: another login could lock the account.
       throw timedOut || problem.contains("does not support")
           ? diagnose(true).orElse(failure)

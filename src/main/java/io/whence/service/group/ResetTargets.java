@@ -102,7 +102,7 @@ final class ResetTargets {
       throw BadRequests.invalid(
           field,
           target.getSource(),
-          "is the source being reset; use target.group to copy offsets within a source");
+          "is the source being reset; use target.group to copy offsets within a source, or configure the cluster as two sources of a server to move a group between its topics");
     }
     String name = target.getGroup().isEmpty() ? request.getGroup() : target.getGroup();
     return fetchGroup(sourceToCopyFrom, name, scope)

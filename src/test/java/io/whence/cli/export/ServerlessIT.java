@@ -304,7 +304,8 @@ class ServerlessIT {
 
   @Test
   void failedLoginOrRefusedConnection_isReportedWithItsCause() {
-    CliRun.of("topics" + options("unknown")).assertFailed(3, "Authentication failed");
+    CliRun.of("topics" + options("unknown"))
+        .assertFailed(3, "Authentication failed", "Check the credentials");
     CliRun.of("topics --bootstrap-server 127.0.0.1:" + FreePorts.next())
         .assertFailed(3, "Connection refused");
   }

@@ -214,6 +214,16 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
+  void terminalWithoutWatch_isNotCleared() {
+    System.setProperty(TERMINAL, "true");
+    server.answer(response(group(LagSum.newBuilder())));
+
+    run("lag", "billing", "--no-color");
+
+    assertThat(out.toString()).startsWith("group billing");
+  }
+
+  @Test
   void watchOptionFollowedByGroupName_parsesNameAsGroupNotInterval() {
     server.answer(response(group(LagSum.newBuilder())));
 
