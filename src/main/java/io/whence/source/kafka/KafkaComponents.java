@@ -143,8 +143,7 @@ final class KafkaComponents {
     this.topicRetries = new Retries<>(options.timing().retries());
     this.filter = newFilter(membership.map(ClusterOptions::stateTopic));
     this.refresh = newRefresh();
-    this.compactions =
-        new CompactionMonitor(name, topics::partitions, admin, options, bandwidth, downloads);
+    this.compactions = newCompactionMonitor();
     this.limitations = new BrokerLimitations(name, topics, fetchers::fetchesByName, compactions);
     this.indexer = newIndexer();
     this.metadataChecks = newMetadataChecks();
@@ -161,6 +160,10 @@ final class KafkaComponents {
 
   private Confirmations newConfirmations() {
     return new Confirmations(topics, logEnds::submit, admin, options.timing().retries());
+  }
+
+  private CompactionMonitor newCompactionMonitor() {
+    return new CompactionMonitor(name, topics::partitions, admin, options, bandwidth, downloads);
   }
 
   private SourceTasks newTasks() {
