@@ -127,7 +127,10 @@ public final class SlowLink implements AutoCloseable {
     try (from;
         to) {
       to.setTcpNoDelay(true);
-      TimeUnit.NANOSECONDS.sleep(2 * path.oneWayNanos()); // The TCP handshake.
+      // The TCP handshake takes a round trip.
+      if (closed.await(2 * path.oneWayNanos(), TimeUnit.NANOSECONDS)) {
+        return null;
+      }
       InputStream in = from.getInputStream();
       Future<?> lastWrite = CompletableFuture.completedFuture(null);
       while (true) {
@@ -161,10 +164,11 @@ public final class SlowLink implements AutoCloseable {
     return isOpen;
   }
 
-  private static Void writeAt(long dueNanos, Socket to, byte[] bytes)
+  private Void writeAt(long dueNanos, Socket to, byte[] bytes)
       throws IOException, InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
-    to.getOutputStream().write(bytes);
+    if (!closed.await(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+      to.getOutputStream().write(bytes);
+    }
     return null;
   }
 
