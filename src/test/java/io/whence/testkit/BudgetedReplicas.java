@@ -27,6 +27,8 @@ import java.util.concurrent.Executor;
 
 /** Replicas that share a memory budget. One thread opens and closes them. */
 public final class BudgetedReplicas implements PreloadSource, AutoCloseable {
+  public static final int APPEND_BUFFER_BYTES = 600;
+
   public final FaultyDisk disk = new FaultyDisk();
   public final List<String> warnings = new CopyOnWriteArrayList<>();
   public final ManualClock clock = new ManualClock(0);
@@ -75,7 +77,14 @@ public final class BudgetedReplicas implements PreloadSource, AutoCloseable {
   public FollowedLog open(int partition, int segmentBytes) throws IOException {
     LogEnvironment environment =
         new LogEnvironment(
-            clock, Runnable::run, deletion -> {}, 16 << 20, 600, new Warnings(), disk, memory);
+            clock,
+            Runnable::run,
+            deletion -> {},
+            16 << 20,
+            APPEND_BUFFER_BYTES,
+            new Warnings(),
+            disk,
+            memory);
     LogConfig config = LogConfig.of(Map.of("segment.bytes", String.valueOf(segmentBytes)));
     TopicPartition name = new TopicPartition("t", partition);
     logs.put(

@@ -2,6 +2,8 @@ package io.whence.log.follower;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.log.LogSnapshot;
+import io.whence.log.index.SegmentIndex;
 import io.whence.log.preload.PreloadOptions;
 import io.whence.resolve.ReplicaOracle;
 import io.whence.testkit.BudgetedReplicas;
@@ -52,13 +54,42 @@ class KillReplicasIT {
       System.out.println("ready");
       for (int step = 0; ; step++) {
         FollowedLog log = replicas.log(step % 2);
-        leaders.get(step % 2).feed(log, 300);
-        // Only the last append can be small enough to stay in the buffer.
-        long written = Math.min(log.position().nextOffset(), 79_000);
+        long written = append(leaders.get(step % 2), log);
         log.advanceLogStartOffset(written - 10_000);
         System.out.println(step % 2 + " " + written);
       }
     }
+  }
+
+  /** Appends records, and returns the offset below which the replica must have written them. */
+  private static long append(GeneratedPartition leader, FollowedLog log) throws IOException {
+    leader.feed(log, 300);
+    // The append buffer can hold only the leader's last records, or the few that follow a roll.
+    LogSnapshot snapshot = log.snapshot();
+    SegmentIndex active = snapshot.segment(snapshot.segmentCount() - 1).index();
+    boolean mayBeBuffered = active.sizeBytes() < BudgetedReplicas.APPEND_BUFFER_BYTES;
+    return Math.min(mayBeBuffered ? active.baseOffset() : active.nextOffset(), 79_000);
+  }
+
+  @Test
+  void crashAfterEachAppend_losesOnlyTheBufferedRecordsAfterARoll() throws IOException {
+    GeneratedPartition leader = leaders(1).get(0);
+    Path data = directory.resolve("data");
+    Path copy = directory.resolve("copy");
+    int bufferedAppends = 0;
+    try (BudgetedReplicas replicas = new BudgetedReplicas(data, BUDGET_BYTES, Runnable::run)) {
+      FollowedLog log = replicas.open(0, 5_000);
+      for (int step = 0; step < 30; step++) {
+        long written = append(leader, log);
+        bufferedAppends += written < log.position().nextOffset() ? 1 : 0;
+        Directories.copy(data, copy);
+        try (BudgetedReplicas recovered = new BudgetedReplicas(copy, BUDGET_BYTES, Runnable::run)) {
+          assertThat(recovered.open(0).position().nextOffset()).isEqualTo(written);
+        }
+        Directories.delete(copy);
+      }
+    }
+    assertThat(bufferedAppends).isPositive();
   }
 
   @Test
