@@ -170,6 +170,12 @@ class RequestMemoryQuotaTest extends TimestampLookupFixture {
     assertThat(RequestBytes.of(listed)).isBetween(105_000L, 170_000L);
   }
 
+  @Test
+  void estimatedRequestSize_countsTheCharactersOfANameOnce() {
+    assertThat(RequestBytes.of(request(query("t".repeat(60), 1))))
+        .isEqualTo(RequestBytes.of(request(query("t".repeat(10), 1))) + 50);
+  }
+
   private static void assertOverloaded(RecordedResponses call, String message) {
     assertThat(call.status()).isEqualTo("RESOURCE_EXHAUSTED");
     assertThat(call.failure).hasMessageContaining(message);

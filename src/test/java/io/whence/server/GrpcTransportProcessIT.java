@@ -16,6 +16,7 @@ import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.Position;
 import io.whence.v1.ReadRequest;
+import io.whence.v1.ReadResponse;
 import io.whence.v1.RecordData;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
@@ -51,7 +52,6 @@ class GrpcTransportProcessIT {
   }
 
   @Test
-  @Tag(Tags.ENDURANCE)
   void requestForTwentyThousandPartitions_isServed() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
@@ -76,7 +76,8 @@ class GrpcTransportProcessIT {
   @Test
   @Tag(Tags.ENDURANCE)
   void largeMessages_needNoFlowControlRoundTrips() throws Exception {
-    try (ServerProcess server = ServerProcess.start(data);
+    // A smaller heap returns smaller pages.
+    try (ServerProcess server = ServerProcess.startWith(List.of("-Xmx256m"), data);
         Client client = server.client()) {
       client.topic("large", 1);
       for (int i = 0; i < RECORDS; i++) {
@@ -95,6 +96,26 @@ class GrpcTransportProcessIT {
             connection.call(LogServiceGrpc.getReadMethod().getFullMethodName(), read.toByteArray());
         assertThat(call.status().get(60, TimeUnit.SECONDS)).isEqualTo("0");
       }
+    }
+  }
+
+  @Test
+  void pageAboveTheLimitOfASmallHeap_continuesAtNextOffset() throws Exception {
+    try (ServerProcess server = ServerProcess.start(data);
+        Client client = server.client()) {
+      client.topic("large", 1);
+      for (int i = 0; i < RECORDS; i++) {
+        appendLarge(client);
+      }
+      ReadResponse page =
+          client.log.read(
+              ReadRequest.newBuilder()
+                  .setTopic("large")
+                  .setMaxBytes(RECORDS * RECORD_BYTES)
+                  .build());
+
+      assertThat(page.getRecordsCount()).isBetween(1, RECORDS - 1);
+      assertThat(page.getNextOffset()).isEqualTo(page.getRecordsCount());
     }
   }
 
