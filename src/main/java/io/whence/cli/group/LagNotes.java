@@ -108,9 +108,11 @@ record LagNotes(OutputOptions output, GetGroupLagResponse response) {
                 && group.hasMemberCount()
                 && group.getMemberCount() == 0)) {
       output.note(
-          "measuring: a group without members may be stopped, or may be a job that uses assign(); --sample 11m shows whether it commits");
-    }
-    if (anyGroup(group -> group.getSum().getHealth() == LagHealth.LAG_HEALTH_MEASURING)) {
+          "measuring: a group without members may be stopped, or may be a job that uses assign(); "
+              + (sampled
+                  ? "--sample 11m shows whether it commits"
+                  : "add --sample 2m for the trend of a group that commits, or 11m to confirm that it has stopped"));
+    } else if (anyGroup(group -> group.getSum().getHealth() == LagHealth.LAG_HEALTH_MEASURING)) {
       output.note(
           sampled
               ? "measuring: too few commits so far; sample for at least 2m and three commit intervals, or for 11m if the group never commits"

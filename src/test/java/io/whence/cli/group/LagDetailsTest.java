@@ -163,6 +163,16 @@ class LagDetailsTest extends CommandFixture {
   }
 
   @Test
+  void unknownTrendWithoutMembers_explainsBothSampleTimesInOneNote() {
+    GroupLag.Builder group = stopped().setMemberCount(0);
+    group.getSumBuilder().setHealth(LagHealth.LAG_HEALTH_MEASURING);
+    respond(group);
+
+    assertThat(run("lag", "billing")).isZero();
+    assertThat(out.toString()).containsOnlyOnce("measuring:").contains("assign()", "2m", "11m");
+  }
+
+  @Test
   void missingReadAcl_namesTheAclAndShowsTimeLagAsLowerBound() {
     GroupLag.Builder group = stopped();
     group
