@@ -88,6 +88,17 @@ tests:
           - {labels: '{alertname="WhenceGroupStalled",group="evicted"}', value: 1}
           - {labels: '{alertname="WhenceGroupNearRetention",group="evicted"}', value: 1}
       - {expr: 'ALERTS{source="prod"}', eval_time: 512m, exp_samples: []}
+  - name: restartedServerNeverGetsAVerdict_noCommitAlertLastsWhileThePartitionsAreAssigned
+    interval: 1m
+    input_series:
+      - {series: 'whence_group_lag_uncommitted_offsets{source="prod",group="new",topic="t"}', values: 9x500 stale}
+      - {series: 'whence_group_lag_violated{source="prod",group="new",topic="t",rule="no_commit"}', values: 1x10 stale}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",source="prod"})
+        eval_time: 500m
+        exp_samples:
+          - {labels: '{alertname="WhenceGroupHasNoCommit"}', value: 1}
+      - {expr: 'ALERTS{source="prod"}', eval_time: 512m, exp_samples: []}
   - name: runawayDownload_addsUpPurposesExceptFollowing
     interval: 1m
     input_series:

@@ -36,6 +36,9 @@ import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
 import io.whence.v1.DropIndexRequest;
 import io.whence.v1.DropIndexResponse;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.ExportRecordsResponse;
+import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.FetchOffsetRequest;
 import io.whence.v1.FetchOffsetResponse;
 import io.whence.v1.GetGroupLagRequest;
@@ -97,6 +100,7 @@ public final class FakeServer implements AutoCloseable {
             .addService(new Groups())
             .addService(new Histograms())
             .addService(new Cluster())
+            .addService(new Exports())
             .intercept(new TokenRecorder())
             .build()
             .start();
@@ -228,6 +232,14 @@ public final class FakeServer implements AutoCloseable {
     @Override
     public void getHistogram(
         GetHistogramRequest request, StreamObserver<GetHistogramResponse> observer) {
+      reply(request, observer);
+    }
+  }
+
+  private final class Exports extends ExportServiceGrpc.ExportServiceImplBase {
+    @Override
+    public void exportRecords(
+        ExportRecordsRequest request, StreamObserver<ExportRecordsResponse> observer) {
       reply(request, observer);
     }
   }

@@ -157,7 +157,6 @@ final class Destination implements AutoCloseable {
   }
 
   private void warn(String text) {
-
     output.warn(topic.getTopic() + " " + text);
   }
 

@@ -105,8 +105,7 @@ final class KeySampler {
             .toList();
     try {
       // One partition is searched alone, so that large copies cannot use up the bytes at the log
-      // ends.
-      // In a busy topic, a few more are enough.
+      // ends. In a busy topic, a few more are enough.
       int one = Math.min(1, cursors.size());
       int few = Math.min(ENOUGH_RECORDS / OFFSETS_PER_RANGE, cursors.size());
       sampler.search(cursors.subList(0, one), reader);
