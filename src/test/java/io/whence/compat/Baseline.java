@@ -21,6 +21,8 @@ record Baseline(String release) {
   private static final String FIRST_RELEASE = "44194ec";
   private static final String SECOND_RELEASE = "b2346258";
   private static final String THIRD_RELEASE = "28e913a1";
+  private static final String RELEASE_1_0 = "f2d14eaf";
+  private static final String RELEASE_1_1 = "77258854";
   private static final Duration TAR_TIMEOUT = Duration.ofMinutes(1);
 
   static List<Baseline> all() throws IOException {
@@ -41,6 +43,11 @@ record Baseline(String release) {
   /** Returns whether the release has event time, decoding and replay. */
   boolean hasEventTime() {
     return hasClusterMode() && !release.equals(SECOND_RELEASE);
+  }
+
+  /** Returns whether the baseline has the snapshot of {@link HistoryWorkload}, as since 1.2.0. */
+  boolean hasHistory() {
+    return !predatesVersion1() && !List.of(RELEASE_1_0, RELEASE_1_1).contains(release);
   }
 
   /** Returns whether the release is older than 1.0.0. */

@@ -35,6 +35,42 @@ class BaselineRecorder {
     Files.copy(Baseline.ROOT.resolve("policy.yaml"), baseline.file("policy.yaml"));
     Map<String, String> planIds = recordNode(baseline, temp.toRealPath().resolve("node-written"));
     recordNodeResults(baseline, temp.toRealPath().resolve("node-restored"), planIds);
+    recordHistory(baseline, temp.toRealPath().resolve("history-written"));
+    recordHistoryResults(baseline, temp.toRealPath().resolve("history-restored"));
+  }
+
+  private static void recordHistory(Baseline baseline, Path work) throws IOException {
+    Path home = Files.createDirectories(work.resolve("whence"));
+    try (KafkaBroker broker = Deployment.startBroker(work.resolve("broker"))) {
+      try (HistoryWorkload workload = new HistoryWorkload(broker)) {
+        workload.createKafkaTopic();
+        try (HistoryServer server = new HistoryServer(home, broker, HistoryServer.SMALL_MEMORY)) {
+          workload.fill(server);
+          server.stop();
+        }
+        // The replicas lack these records, so a restored server has to resume fetching.
+        workload.extendKafkaTopic();
+      }
+      broker.stop();
+    }
+    HistoryWorkload.assertSealed(home);
+    baseline.pack("history", home);
+    baseline.pack("history-broker", work.resolve("broker"));
+  }
+
+  private static void recordHistoryResults(Baseline baseline, Path work) throws IOException {
+    List<String> requests = Baseline.commands("history-requests.txt", HistoryWorkload.VIEWS);
+    try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("history-broker", work));
+        HistoryServer server =
+            new HistoryServer(
+                baseline.unpack("history", work), broker, HistoryServer.LARGE_MEMORY)) {
+      server.awaitIndexed();
+      baseline.writeResults("history", requests, server.http()::run);
+      assertThat(baseline.read("history-results.jsonl"))
+          .allMatch(result -> CliResult.fromJson(result).exitCode() == 200);
+      baseline.write(
+          "history-fetched-records.txt", List.of(String.valueOf(server.fetchedRecords())));
+    }
   }
 
   private static void recordRecords(Baseline baseline, Path work) throws Exception {

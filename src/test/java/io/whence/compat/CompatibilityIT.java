@@ -114,6 +114,36 @@ class CompatibilityIT {
     }
   }
 
+  /** Not parameterized, because a subclass may have no baseline with this snapshot. */
+  @Test
+  void sealedSegmentsOfEarlierRelease_giveTheSameResultsFromDiskAndMemoryWithoutDownload(
+      @TempDir Path temp) throws Exception {
+    for (Baseline baseline : baselines()) {
+      if (baseline.hasHistory()) {
+        assertHistoryIsReused(baseline, temp.toRealPath().resolve(baseline.release()));
+      }
+    }
+  }
+
+  /** The second server opens the files as the first one left them. */
+  private static void assertHistoryIsReused(Baseline baseline, Path work) throws IOException {
+    Path home = baseline.unpack("history", work);
+    long fetched = 0;
+    try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("history-broker", work))) {
+      for (String memory : List.of(HistoryServer.SMALL_MEMORY, HistoryServer.LARGE_MEMORY)) {
+        try (HistoryServer server = new HistoryServer(home, broker, memory)) {
+          server.awaitIndexed();
+          baseline.assertResults("history", server.http()::run);
+          fetched += server.fetchedRecords();
+          server.stop();
+        }
+      }
+    }
+    assertThat(fetched)
+        .as("records fetched from the broker")
+        .isBetween(1L, Long.parseLong(baseline.read("history-fetched-records.txt").get(0)));
+  }
+
   /** Returns the event-time sources that fetched more records than the release did. */
   private static List<String> rebuiltIndexes(Baseline baseline, RecordsServer server)
       throws IOException {
