@@ -15,7 +15,7 @@ import java.util.List;
 /** Builds earlier releases of Whence from the Git history, once per user. */
 public final class Release {
   /** The newest release. Its nodes must work in one cluster with those of this build. */
-  public static final String PREVIOUS = "77258854";
+  public static final String PREVIOUS = "a7367873";
 
   private static final String JAR = "quarkus-app/quarkus-run.jar";
   private static final Duration TIMEOUT = Duration.ofMinutes(20);
