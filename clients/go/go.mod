@@ -11,7 +11,7 @@ require (
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20261110000943-09e21b237f2c
 	google.golang.org/grpc v1.85.0
 	google.golang.org/protobuf v1.36.12
-	whence v1.2.0
+	whence v1.3.0
 )
 
 require (

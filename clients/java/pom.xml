@@ -4,7 +4,7 @@
 
   <groupId>io.whence</groupId>
   <artifactId>whence-client</artifactId>
-  <version>1.2.0</version>
+  <version>1.3.0</version>
   <name>Whence client</name>
 
   <properties>

@@ -33,4 +33,4 @@ configMapGenerator:
 images:
   - name: whence
     newName: whence
-    newTag: 1.2.0
+    newTag: 1.3.0

@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/IBM/sarama v1.62.0
 	github.com/segmentio/kafka-go v0.4.51
-	whence v1.2.0
+	whence v1.3.0
 )
 
 require (
