@@ -44,7 +44,6 @@ import jakarta.inject.Singleton;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -92,25 +91,30 @@ class Wiring {
             settings.mode(),
             settings.recent().toMillis(),
             HeapShare.SEGMENT_SUMMARIES.bytes());
-    // The thread ends when idle. A shutdown's interrupt would close the file that it is writing.
-    Executor sealer =
+    // The threads end when idle. A shutdown's interrupt would close the files that they write.
+    ThreadPoolExecutor sealer =
         new ThreadPoolExecutor(
-            0,
-            1,
+            2,
+            2,
             1,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
             new NamedThreads("whence-seal"));
-    return new Preload(options, metrics, sealer);
+    sealer.allowCoreThreadTimeOut(true);
+    long cacheBytes =
+        config
+            .values()
+            .indexCache()
+            .memory()
+            .map(MemorySize::asLongValue)
+            .orElse(HeapShare.INDEX_CACHE.bytes());
+    return new Preload(options, new BlockIndexCache(cacheBytes), metrics, sealer);
   }
 
   @Produces
   @Singleton
-  LogMemory memory(CheckedConfig config, Preload preload) {
-    long defaultBytes = Math.min(LogMemory.DEFAULT_CACHE_BYTES, HeapShare.BLOCK_INDEXES.bytes());
-    long cacheBytes =
-        config.values().indexCache().memory().map(MemorySize::asLongValue).orElse(defaultBytes);
-    return new LogMemory(new BlockIndexCache(cacheBytes), preload);
+  LogMemory memory(Preload preload) {
+    return preload.memory();
   }
 
   @Produces

@@ -1,6 +1,8 @@
 package io.whence.log;
 
 import io.whence.log.file.Damage;
+import io.whence.log.index.AbortedSpans;
+import io.whence.log.index.CommittedScope;
 import io.whence.log.index.SegmentIndex;
 import java.util.List;
 import java.util.Map;
@@ -8,16 +10,20 @@ import java.util.OptionalLong;
 
 /**
  * The aborted and open transactions of a log, derived from its batches and markers. The outcome of
- * a transactional batch is determined by the next marker from the same producer. Immutable, except
- * that the offset ranges of the aborted transactions ({@link AbortedSpans}) are shared with newer
- * snapshots, so they may include transactions that are aborted later.
+ * a transactional batch is determined by the next marker from the same producer.
+ *
+ * <p>An aborted transaction that lies within one stored segment is only summarized here, as {@link
+ * StoredAborts}. The others have their offset range in memory. Immutable, except that those ranges
+ * are shared with newer snapshots, so they may include transactions that are aborted later.
  */
 public final class AbortedTransactions {
   /** The state of a log without transactions. */
   public static final AbortedTransactions NONE =
-      new AbortedTransactions(new AbortedSpans(), Map.of(), OptionalLong.empty(), List.of());
+      new AbortedTransactions(
+          AbortedSpans.NONE, StoredAborts.NONE, Map.of(), OptionalLong.empty(), List.of());
 
   private final AbortedSpans abortedSpans;
+  private final StoredAborts storedAborts;
 
   /** The first offset of each producer's open transaction. */
   private final Map<Long, Long> openTransactionStartOffsets;
@@ -33,10 +39,12 @@ public final class AbortedTransactions {
    */
   AbortedTransactions(
       AbortedSpans abortedSpans,
+      StoredAborts storedAborts,
       Map<Long, Long> openTransactionStartOffsets,
       OptionalLong firstOpenOffset,
       List<Damage> unknownOutcomes) {
     this.abortedSpans = abortedSpans;
+    this.storedAborts = storedAborts;
     this.openTransactionStartOffsets = Map.copyOf(openTransactionStartOffsets);
     this.firstOpenOffset = firstOpenOffset;
     this.unknownOutcomes = List.copyOf(unknownOutcomes);
@@ -56,7 +64,7 @@ public final class AbortedTransactions {
       Map<Long, Long> initiallyOpenTransactions,
       List<Damage> corruptRanges) {
     TransactionTracker tracker = new TransactionTracker(initiallyOpenTransactions, corruptRanges);
-    segments.forEach(segment -> segment.readTransactions().forEach(tracker::add));
+    segments.forEach(tracker::addSegment);
     return tracker.transactions();
   }
 
@@ -73,37 +81,51 @@ public final class AbortedTransactions {
     return unknownOutcomes;
   }
 
-  /**
-   * Returns whether a transactional batch is committed, aborted or still open. This method does not
-   * check {@link #unknownOutcomes}.
-   */
-  TransactionOutcome transactionOutcome(long producerId, long baseOffset) {
-    Long openStartOffset = openTransactionStartOffsets.get(producerId);
-    if (openStartOffset != null && openStartOffset <= baseOffset) {
-      return TransactionOutcome.OPEN;
+  /** Fails with {@code DAMAGED_LOG} if corruption hides the outcome of an offset range. */
+  void requireKnownOutcome(long startOffset, long endOffset) {
+    for (Damage unknownOutcome : unknownOutcomes) {
+      if (unknownOutcome.range().intersects(startOffset, endOffset)) {
+        throw unknownOutcome.toException();
+      }
     }
-    return isAborted(producerId, baseOffset)
-        ? TransactionOutcome.ABORTED
-        : TransactionOutcome.COMMITTED;
+  }
+
+  /** Returns whether a transactional batch has no marker yet. */
+  boolean isOpen(long producerId, long baseOffset) {
+    Long openStartOffset = openTransactionStartOffsets.get(producerId);
+    return openStartOffset != null && openStartOffset <= baseOffset;
   }
 
   /** Returns whether any record in an offset range may belong to an aborted transaction. */
   boolean mayContainAborted(long startOffset, long endOffset) {
-    return abortedSpans.overlaps(startOffset, endOffset);
+    return storedAborts.overlaps(startOffset, endOffset)
+        || abortedSpans.overlaps(startOffset, endOffset);
   }
 
-  /** Returns a hash of the aborted transactions within an offset range. */
-  long hashOfAbortedTransactions(long startOffset, long endOffset) {
-    return abortedSpans.hashOfRange(startOffset, endOffset);
+  /** Returns the scope of a stored segment's READ_COMMITTED timeline. */
+  CommittedScope scopeOf(SegmentIndex segment, long startOffset) {
+    long base = segment.baseOffset();
+    long end = segment.nextOffset();
+    long hash = abortedSpans.hashOfRange(base, end) + storedAborts.hashOfRange(base, end);
+    AbortedSpans crossing =
+        abortedSpans.overlaps(base, end)
+            ? abortedSpans.filter((producerId, start, marker) -> start < end && marker > base)
+            : AbortedSpans.NONE;
+    return new CommittedScope(startOffset, hash, crossing);
   }
 
-  /** Returns whether a transactional batch belongs to an aborted transaction. */
+  /** Returns whether a segment may have aborted batches that {@link #isAborted} does not know. */
+  boolean hasStoredAborts(SegmentIndex segment) {
+    return storedAborts.overlaps(segment.baseOffset(), segment.nextOffset());
+  }
+
+  /** Returns whether a batch belongs to an aborted transaction whose range is in memory. */
   boolean isAborted(long producerId, long baseOffset) {
     return abortedSpans.contains(producerId, baseOffset);
   }
 
   /** Estimates the memory that the offset ranges of the aborted transactions use. */
   public long sizeInBytes() {
-    return abortedSpans.sizeInBytes();
+    return abortedSpans.sizeInBytes() + storedAborts.sizeInBytes();
   }
 }

@@ -1,5 +1,6 @@
 package io.whence.log;
 
+import io.whence.log.index.AbortedSpans;
 import io.whence.log.index.BlockIndex;
 import io.whence.log.index.SegmentIndex;
 import io.whence.log.index.TimestampHealth;
@@ -8,6 +9,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.TimeWindow;
 import io.whence.record.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over the {@linkplain BlockIndex blocks} of a log snapshot, which can skip blocks by
@@ -30,6 +32,9 @@ public final class BlockCursor {
   private BlockIndex blocks = BlockIndex.NONE;
 
   private int loadedSegment = -1;
+
+  /** The aborted transactions that only that segment's index knows; null until they are needed. */
+  private @Nullable AbortedSpans segmentAborts;
 
   BlockCursor(
       LogSnapshot log, LogBounds bounds, IsolationLevel isolation, Cancellation cancellation) {
@@ -321,6 +326,7 @@ public final class BlockCursor {
     if (loadedSegment != segment) {
       blocks = index().blocks().load();
       loadedSegment = segment;
+      segmentAborts = null;
     }
     return blocks;
   }
@@ -330,7 +336,33 @@ public final class BlockCursor {
   }
 
   boolean isHidden(RecordBatch batch) {
-    return batch.isControl() || (committedOnly && log.isAborted(batch));
+    return batch.isControl() || (committedOnly && batch.isTransactional() && isAborted(batch));
+  }
+
+  /**
+   * Returns the outcome of a data batch of the current block.
+   *
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if corruption hides the outcome
+   */
+  public TransactionOutcome outcomeOf(RecordBatch batch) {
+    if (!batch.isTransactional()) {
+      return TransactionOutcome.NONE;
+    }
+    log.transactions().requireKnownOutcome(batch.baseOffset(), batch.nextOffset());
+    if (log.transactions().isOpen(batch.producerId(), batch.baseOffset())) {
+      return TransactionOutcome.OPEN;
+    }
+    return isAborted(batch) ? TransactionOutcome.ABORTED : TransactionOutcome.COMMITTED;
+  }
+
+  private boolean isAborted(RecordBatch batch) {
+    BlockIndex current = blocks();
+    if (segmentAborts == null) {
+      segmentAborts =
+          log.transactions().hasStoredAborts(index()) ? index().aborts(current) : AbortedSpans.NONE;
+    }
+    return segmentAborts.contains(batch.producerId(), batch.baseOffset())
+        || log.transactions().isAborted(batch.producerId(), batch.baseOffset());
   }
 
   private SegmentIndex index() {

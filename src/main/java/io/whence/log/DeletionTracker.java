@@ -109,7 +109,7 @@ public final class DeletionTracker {
       long end = Math.min(segment.index().nextOffset(), log.highWatermark());
       if (end > sampledEnd) {
         SegmentTimeline timeline = segment.slot().timeline();
-        if (timeline != null && timeline.isComplete()) {
+        if (timeline != null) {
           sampleTimeline(timeline, end);
         } else {
           sampleBlocks(log, new LogBounds(sampledEnd, end));
@@ -143,7 +143,7 @@ public final class DeletionTracker {
   private void sampleTimeline(SegmentTimeline timeline, long end) {
     TimelineHit hit = new TimelineHit();
     long from = sampledEnd;
-    while (timeline.firstIn(from, 0, Long.MAX_VALUE, hit)
+    while (timeline.firstAtOrAfter(from, 0, hit)
         && hit.offset() < end
         && needsRecordAt(hit.offset())) {
       sample.add(hit.timestampMs());

@@ -11,7 +11,6 @@ import io.whence.model.RecordStamp;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 import io.whence.timeline.SegmentTimeline;
-import io.whence.timeline.TimelineHit;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consistent view of a partition's bounds, segments and indexes. The log start offset never
- * exceeds the end offset. A <i>timeline</i> is a segment's in-memory timestamp index, and a
- * <i>block</i> is an indexed run of record batches. A <i>partial replica</i> is a local copy of a
- * Kafka partition that lacks the oldest offsets of the leader's log. Those missing offsets are its
- * <i>unreplicated prefix</i>. A {@link Damage} is a range of corrupt or missing data. Immutable.
+ * exceeds the end offset. A <i>timeline</i> is a segment's timestamp index, and a <i>block</i> is
+ * an indexed run of record batches. A <i>partial replica</i> is a local copy of a Kafka partition
+ * that lacks the oldest offsets of the leader's log. Those missing offsets are its <i>unreplicated
+ * prefix</i>. A {@link Damage} is a range of corrupt or missing data. Immutable.
  */
 public final class LogSnapshot {
   // The next four fields duplicate values from TimelineSearch. A bulk lookup in the active segment
@@ -40,6 +39,7 @@ public final class LogSnapshot {
   private final long activeSegmentMinMs;
 
   private final long maxDeletedMs;
+  private final long firstOffset;
   private final long untimedCount;
 
   /** All segments but the last. */
@@ -105,6 +105,7 @@ public final class LogSnapshot {
     this.logStartOffset = extent.logStartOffset();
     this.highWatermark = extent.highWatermark();
     this.unreplicatedPrefix = extent.unreplicatedPrefix();
+    this.firstOffset = unreplicatedPrefix == null ? logStartOffset : unreplicatedPrefix.endOffset();
     this.epochs = extent.epochs();
     this.deleted = deleted;
     this.maxDeletedMs = logStartOffset == 0 ? -1 : deleted.maxMs();
@@ -113,7 +114,7 @@ public final class LogSnapshot {
     // If an open transaction began below the log start, no offset in the log is stable.
     long firstOpen = transactions.firstOpenOffset().orElse(highWatermark);
     this.lastStableOffset = Math.max(logStartOffset, Math.min(firstOpen, highWatermark));
-    this.timelines = timelines(sealed, last, firstOffset(), highWatermark);
+    this.timelines = timelines(sealed, last, firstOffset, highWatermark);
     this.committedTimelines =
         transactions == AbortedTransactions.NONE ? timelines : committedTimelines;
     TimelineSearch search = timelines;
@@ -162,7 +163,7 @@ public final class LogSnapshot {
    * than the log start offset.
    */
   public long firstOffset() {
-    return unreplicatedPrefix == null ? logStartOffset : unreplicatedPrefix.endOffset();
+    return firstOffset;
   }
 
   /**
@@ -217,8 +218,7 @@ public final class LogSnapshot {
   /** Describes the segments, ordered by base offset. */
   public List<SegmentInfo> segments() {
     List<SegmentInfo> infos = new ArrayList<>(segmentCount());
-    // A timeline that still contains deleted records is reported as not loaded.
-    Optional<SegmentView> untrimmed = LogStartTrim.segmentNeedingTrim(this);
+
     for (int i = 0; i < segmentCount(); i++) {
       SegmentView view = segment(i);
       SegmentIndex index = view.index();
@@ -229,18 +229,10 @@ public final class LogSnapshot {
               index.sizeBytes(),
               index.timestamps(),
               i == segmentCount() - 1,
-              view.timeline().isPresent() && !untrimmed.equals(Optional.of(view)),
+              view.timeline().isPresent(),
               view.timelineBytes()));
     }
     return infos;
-  }
-
-  /**
-   * Trims the first segment's timeline to the log start offset, in place. Use this only for logs
-   * whose start offset never changes.
-   */
-  public void trimLoadedTimeline() {
-    LogStartTrim.apply(views(), logStartOffset());
   }
 
   /**
@@ -275,14 +267,12 @@ public final class LogSnapshot {
 
   /**
    * Returns the timeline in which to search for the first record at or after the given non-negative
-   * timestamp. If that timeline has a match, no other segment needs to be searched. Returns null if
-   * the timeline is not loaded, or if deleted, corrupt or unreplicated records could change the
-   * result.
-   *
-   * @param scratch a reusable object that this method may overwrite
+   * timestamp. If that timeline's first match is at or above {@link #firstOffset}, no other segment
+   * needs to be searched. Returns null if the timeline is not loaded, or if corrupt or unreplicated
+   * records could change the result.
    */
   public @Nullable SegmentTimeline timelineForAtOrAfter(
-      long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
+      long timestampMs, IsolationLevel isolation) {
     if (activeTimeline != null
         && timestampMs > maxMsBeforeActiveSegment
         && !needsCommittedTimelines(isolation)) {
@@ -290,7 +280,7 @@ public final class LogSnapshot {
     }
     TimelineSearch search = timelines(isolation);
     return search != null && isIntact(isolation) && !prefixMayContainAtOrAfter(timestampMs)
-        ? search.firstTimeline(timestampMs, scratch)
+        ? search.firstTimeline(timestampMs)
         : null;
   }
 
@@ -298,14 +288,14 @@ public final class LogSnapshot {
    * Like {@link #timelineForAtOrAfter}, but for the last record at or before the given timestamp.
    */
   public @Nullable SegmentTimeline timelineForAtOrBefore(
-      long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
+      long timestampMs, IsolationLevel isolation) {
     if (activeTimeline != null
         && timestampMs >= activeSegmentMinMs
         && !needsCommittedTimelines(isolation)) {
       return activeTimeline;
     }
     TimelineSearch search = timelines(isolation);
-    return search != null && isIntact(isolation) ? search.lastTimeline(timestampMs, scratch) : null;
+    return search != null && isIntact(isolation) ? search.lastTimeline(timestampMs) : null;
   }
 
   private boolean needsCommittedTimelines(IsolationLevel isolation) {
@@ -412,18 +402,22 @@ public final class LogSnapshot {
 
   /**
    * Reads all data records in offset order, including those of aborted and open transactions. The
-   * visitor may call {@link #transactionOutcome}, but must not read other records.
+   * visitor must not read other records.
    *
    * @param fromOffset the first offset; clamped to the log start
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a record is unreadable; if the
    *     corruption is already known, the exception is thrown before any record is visited
    */
   public void readAll(long fromOffset, RecordVisitor visitor, Cancellation cancellation) {
-    long start = Math.max(fromOffset, logStartOffset());
-    if (start < highWatermark()) {
-      requireReadable(start, highWatermark(), IsolationLevel.READ_UNCOMMITTED);
-      new AllRecordsReader(start, visitor).readFrom(this, cancellation);
-    }
+    new AllRecordsReader(this, fromOffset, cancellation).read(visitor);
+  }
+
+  /**
+   * Like {@link #readAll}, but also fails with {@code DAMAGED_LOG} at a record whose outcome is
+   * unknown because of corruption.
+   */
+  public void readWithOutcomes(long fromOffset, OutcomeVisitor visitor, Cancellation cancellation) {
+    new AllRecordsReader(this, fromOffset, cancellation).readWithOutcomes(visitor);
   }
 
   public List<SegmentView> views() {
@@ -445,14 +439,14 @@ public final class LogSnapshot {
     return sealed;
   }
 
-  /** Returns the views whose READ_COMMITTED timelines have a {@link CommittedFile}. */
+  /** Returns the {@linkplain CommittedViews committed views} whose timelines have a file. */
   public List<SegmentView> storedCommittedViews() {
     TimelineSearch search = committedTimelines;
     return search == null || !hasTransactions()
         ? List.of()
         : IntStream.range(0, search.segmentCount())
             .mapToObj(search::segment)
-            .filter(view -> view.slot().committedFile() != null)
+            .filter(view -> view.slot().stored() != null && view.slot().stored().isCommitted())
             .toList();
   }
 
@@ -510,11 +504,6 @@ public final class LogSnapshot {
         || transactions.mayContainAborted(segment.baseOffset(), segment.nextOffset());
   }
 
-  /** Returns a hash of a segment's aborted transactions. */
-  public long abortedTransactionsHash(SegmentIndex segment) {
-    return transactions.hashOfAbortedTransactions(segment.baseOffset(), segment.nextOffset());
-  }
-
   /** Returns whether the log is complete and free of known corruption. */
   public boolean isCompleteAndIntact(IsolationLevel isolation) {
     return unreplicatedPrefix == null && isIntact(isolation);
@@ -535,29 +524,6 @@ public final class LogSnapshot {
    */
   private boolean prefixMayContainAtOrAfter(long timestampMs) {
     return unreplicatedPrefix != null && unreplicatedPrefix.mayContainAtOrAfter(timestampMs);
-  }
-
-  /**
-   * Returns the outcome of a batch's transaction. A control batch has the outcome {@code NONE}.
-   *
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if the outcome is unknown because
-   *     of corruption
-   */
-  public TransactionOutcome transactionOutcome(RecordBatch batch) {
-    if (!batch.isTransactional() || batch.isControl()) {
-      return TransactionOutcome.NONE;
-    }
-    for (Damage unknownOutcome : transactions.unknownOutcomes()) {
-      if (unknownOutcome.range().intersects(batch.baseOffset(), batch.nextOffset())) {
-        throw unknownOutcome.toException();
-      }
-    }
-    return transactions.transactionOutcome(batch.producerId(), batch.baseOffset());
-  }
-
-  boolean isAborted(RecordBatch batch) {
-    return batch.isTransactional()
-        && transactions.isAborted(batch.producerId(), batch.baseOffset());
   }
 
   /** Returns the offset, timestamp and leader epoch of the cursor's record. */

@@ -1,8 +1,10 @@
 package io.whence.log;
 
 import io.whence.log.file.SegmentFile;
+import io.whence.log.index.IndexFiles;
 import io.whence.log.index.SegmentIndex;
 import io.whence.log.index.StoredBlocks;
+import io.whence.log.index.StoredTimeline;
 import io.whence.log.index.TimelineSlot;
 import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
@@ -13,19 +15,24 @@ import java.util.Optional;
  *
  * @param file the .log file, which may have grown since the snapshot
  * @param slot holds the segment's timeline (its exact timestamp index) while that is in memory; the
- *     timeline may omit records below the log start
+ *     timeline may include records below the log start
  */
 public record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slot) {
+  /** Creates a view whose timeline has no file. */
   public SegmentView(SegmentFile file, SegmentIndex index, Optional<SegmentTimeline> timeline) {
-    this(file, index, new TimelineSlot(timeline));
+    this(file, index, new TimelineSlot(timeline, null));
+  }
+
+  /** Creates a view of a segment whose indexes are stored. */
+  public SegmentView(SegmentFile file, IndexFiles files, Optional<SegmentTimeline> timeline) {
+    this(file, files.index(), files.slot(timeline));
   }
 
   /** Returns the number of bytes that the timeline occupies, or would occupy if it were loaded. */
   public long timelineBytes() {
     long bytes = slot.sizeInBytes();
-    return bytes == 0 && index.blocks() instanceof StoredBlocks stored
-        ? stored.files().timelineMemoryBytes()
-        : bytes;
+    StoredTimeline stored = slot.stored();
+    return bytes == 0 && stored != null ? stored.memoryBytes() : bytes;
   }
 
   public Optional<SegmentTimeline> timeline() {

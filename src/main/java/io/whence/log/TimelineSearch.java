@@ -1,6 +1,5 @@
 package io.whence.log;
 
-import io.whence.log.index.StoredBlocks;
 import io.whence.log.index.TimelineSlot;
 import io.whence.log.index.TimestampHealth;
 import io.whence.timeline.SegmentTimeline;
@@ -79,12 +78,6 @@ public final class TimelineSearch {
     return segment(segmentIndex).index().nextOffset();
   }
 
-  /** Returns a segment's timeline if it is in memory and omits no records, and otherwise null. */
-  public @Nullable SegmentTimeline completeTimeline(int segmentIndex) {
-    SegmentTimeline timeline = loadedTimeline(segmentIndex);
-    return timeline != null && timeline.isComplete() ? timeline : null;
-  }
-
   /**
    * Returns whether every segment that may overlap a time window has its timeline in memory and can
    * be searched quickly enough to run on an event loop thread. See {@link
@@ -121,7 +114,7 @@ public final class TimelineSearch {
         : sealed.lastWithRecordAtOrBefore(timestampMs);
   }
 
-  SegmentView segment(int i) {
+  public SegmentView segment(int i) {
     if (lastSegment != null && i == lastIndex) {
       return lastSegment;
     }
@@ -158,11 +151,13 @@ public final class TimelineSearch {
 
   private Result firstAtOrAfter(int segmentIndex, long timestampMs, TimelineHit hit) {
     SegmentTimeline timeline = loadedTimeline(segmentIndex);
-    if (timeline == null
-        || (segmentIndex == 0 && startsBelowLogStart && !isTrimmedToLogStart(timeline, hit))) {
-      return Result.NOT_LOADED;
-    }
-    return timeline.firstAtOrAfter(timestampMs, hit) ? Result.FOUND : Result.NONE;
+    return timeline == null
+        ? Result.NOT_LOADED
+        : resultOf(timeline.firstAtOrAfter(logStartOffset, timestampMs, hit));
+  }
+
+  private static Result resultOf(boolean found) {
+    return found ? Result.FOUND : Result.NONE;
   }
 
   /** Returns an upper bound of all timestamps. */
@@ -179,53 +174,32 @@ public final class TimelineSearch {
     return lastSegmentMinMs;
   }
 
-  /**
-   * Returns the last segment's timeline, or null if that timeline can be evicted from memory or
-   * contains deleted records.
-   */
+  /** Returns the last segment's timeline, or null if that timeline can be evicted from memory. */
   @Nullable SegmentTimeline activeTimeline() {
-    return lastSegment == null
-            || lastSegment.index().blocks() instanceof StoredBlocks
-            || (lastIndex == 0 && startsBelowLogStart)
-        ? null
-        : lastSegment.slot().timeline();
+    return lastSlot == null || lastSlot.stored() != null ? null : lastSlot.timeline();
   }
 
   /**
-   * Returns the timeline that {@link #firstAtOrAfter} would search first. A record found in it is
-   * the result for the whole log. Returns null if that timeline is not loaded or contains deleted
-   * records.
+   * Returns the timeline that {@link #firstAtOrAfter} would search first, or null if it is not
+   * loaded. Its first match is the result for the whole log, unless that record is deleted.
    */
-  @Nullable SegmentTimeline firstTimeline(long timestampMs, TimelineHit scratch) {
-    if (lastIndex < 0) {
-      return null;
-    }
-    int segmentIndex =
-        firstSegmentMaxMs >= timestampMs
-            ? 0
-            : Math.min(sealed.firstWithRecordAtOrAfter(timestampMs), lastIndex);
-    SegmentTimeline timeline = slot(segmentIndex).timeline();
-    return timeline == null
-            || (segmentIndex == 0 && startsBelowLogStart && !isTrimmedToLogStart(timeline, scratch))
+  @Nullable SegmentTimeline firstTimeline(long timestampMs) {
+    return lastIndex < 0
         ? null
-        : timeline;
+        : slot(Math.min(firstSegmentAtOrAfter(timestampMs), lastIndex)).timeline();
   }
 
   /** Like {@link #firstTimeline}, for {@link #lastAtOrBefore}. */
-  @Nullable SegmentTimeline lastTimeline(long timestampMs, TimelineHit scratch) {
+  @Nullable SegmentTimeline lastTimeline(long timestampMs) {
     int segmentIndex = lastSegmentAtOrBefore(timestampMs);
-    SegmentTimeline timeline = segmentIndex < 0 ? null : slot(segmentIndex).timeline();
-    return timeline == null
-            || (segmentIndex == 0 && startsBelowLogStart && !isTrimmedToLogStart(timeline, scratch))
-        ? null
-        : timeline;
+    return segmentIndex < 0 ? null : slot(segmentIndex).timeline();
   }
 
   /**
    * Returns a segment's timeline. If it is not in memory, requests that it be loaded and returns
    * null.
    */
-  private @Nullable SegmentTimeline loadedTimeline(int segmentIndex) {
+  public @Nullable SegmentTimeline loadedTimeline(int segmentIndex) {
     TimelineSlot slot = slot(segmentIndex);
     SegmentTimeline timeline = slot.timeline();
     if (timeline == null) {
@@ -234,61 +208,33 @@ public final class TimelineSearch {
     return timeline;
   }
 
-  /**
-   * Returns whether a timeline has no records below the log start offset. A timeline may omit a
-   * record whose timestamp is smaller than that of an earlier record. If the earlier record is
-   * below the log start offset, the omitted record could be the correct result.
-   */
-  private boolean isTrimmedToLogStart(SegmentTimeline timeline, TimelineHit scratch) {
-    return !timeline.first(scratch) || scratch.offset() >= logStartOffset;
-  }
-
-  /**
-   * Finds the last record at or before a time.
-   *
-   * @param next receives the following record if it is in the same segment; see {@link #next}
-   */
-  public Result lastAtOrBefore(long timestampMs, TimelineHit hit, TimelineHit next) {
+  /** Finds the last record at or before a time. */
+  public Result lastAtOrBefore(long timestampMs, TimelineHit hit) {
     if (lastIndex < 0 || timestampMs < 0) {
       return Result.NONE;
     }
     if (lastSegmentMinMs <= timestampMs) {
-      Result result = lastAtOrBefore(lastIndex, timestampMs, hit, next);
+      Result result = lastAtOrBefore(lastIndex, timestampMs, hit);
       if (result != Result.NONE) {
         return result;
       }
     }
     int segment = sealed.lastWithRecordAtOrBefore(timestampMs);
-    return segment < 0 ? Result.NONE : lastAtOrBefore(segment, timestampMs, hit, next);
+    return segment < 0 ? Result.NONE : lastAtOrBefore(segment, timestampMs, hit);
   }
 
-  private Result lastAtOrBefore(
-      int segmentIndex, long timestampMs, TimelineHit hit, TimelineHit next) {
+  private Result lastAtOrBefore(int segmentIndex, long timestampMs, TimelineHit hit) {
     SegmentTimeline timeline = loadedTimeline(segmentIndex);
     if (timeline == null) {
       return Result.NOT_LOADED;
     }
-    boolean found =
-        timeline.lastAtOrBefore(timestampMs, hit, next) && hit.offset() >= logStartOffset;
-    return found ? Result.FOUND : Result.NONE;
+    return resultOf(timeline.lastAtOrBefore(timestampMs, hit) && hit.offset() >= logStartOffset);
   }
 
-  /** Finds the first record, whether or not it has a timestamp. */
-  public Result first(TimelineHit hit) {
-    return firstFrom(0, hit);
-  }
-
-  /**
-   * Finds the record after the one that {@link #lastAtOrBefore} has just found.
-   *
-   * @param next the same object that was passed to that call; receives the record
-   */
-  public Result next(TimelineHit hit, TimelineHit next) {
-    return next.isFound() ? Result.FOUND : firstFrom(segmentOf(hit.offset()) + 1, next);
-  }
-
-  private Result firstFrom(int segmentIndex, TimelineHit hit) {
-    for (int i = segmentIndex; i <= lastIndex; i++) {
+  /** Finds the first record at or above an offset, whether or not it has a timestamp. */
+  public Result firstFrom(long offset, TimelineHit hit) {
+    long from = Math.max(offset, logStartOffset);
+    for (int i = segmentOf(from); i <= lastIndex; i++) {
       if (timestamps(i).recordCount() == 0) {
         continue;
       }
@@ -296,8 +242,8 @@ public final class TimelineSearch {
       if (timeline == null) {
         return Result.NOT_LOADED;
       }
-      if (timeline.first(hit)) {
-        return hit.offset() >= logStartOffset ? Result.FOUND : Result.NOT_LOADED;
+      if (timeline.firstFrom(from, hit)) {
+        return Result.FOUND;
       }
     }
     return Result.NONE;
@@ -328,9 +274,7 @@ public final class TimelineSearch {
     long lastMs = lastIndex == 0 ? Long.MIN_VALUE : lastSegmentMaxMs;
     if (firstMs >= 0 && firstMs >= sealedMs && firstMs >= lastMs) {
       Result result = firstWithMaxTimestamp(0, hit);
-      if (result == Result.FOUND && hit.offset() < logStartOffset) {
-        return Result.NOT_LOADED; // The maximum of the remaining records is unknown.
-      }
+
       boolean isLargest = result == Result.FOUND && hit.timestampMs() >= Math.max(sealedMs, lastMs);
       if (isLargest || result == Result.NOT_LOADED) {
         return result;
@@ -347,7 +291,7 @@ public final class TimelineSearch {
     if (timeline == null) {
       return Result.NOT_LOADED;
     }
-    return timeline.firstWithMaxTimestamp(hit) ? Result.FOUND : Result.NONE;
+    return resultOf(timeline.firstWithMaxTimestamp(logStartOffset, hit));
   }
 
   /**
@@ -355,17 +299,17 @@ public final class TimelineSearch {
    * set, only records with a timestamp count.
    */
   public Result anyRecord(boolean requireTimestamp, TimelineHit scratch) {
-    for (int i = 1; i <= lastIndex; i++) {
+    for (int i = startsBelowLogStart ? 1 : 0; i <= lastIndex; i++) {
       TimestampHealth times = timestamps(i);
       if (times.recordCount() > (requireTimestamp ? times.withoutTimestampCount() : 0)) {
         return Result.FOUND;
       }
     }
-    if (lastIndex < 0) {
+    if (!startsBelowLogStart) {
       return Result.NONE;
     }
     if (!requireTimestamp) {
-      return first(scratch);
+      return firstFrom(0, scratch);
     }
     return firstSegmentMaxMs >= 0 ? firstAtOrAfter(0, 0, scratch) : Result.NONE;
   }

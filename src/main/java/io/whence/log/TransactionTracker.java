@@ -1,6 +1,8 @@
 package io.whence.log;
 
 import io.whence.log.file.Damage;
+import io.whence.log.index.AbortedSpans;
+import io.whence.log.index.SegmentIndex;
 import io.whence.log.index.TransactionEvent;
 import io.whence.model.OffsetRange;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionTracker {
   private AbortedSpans aborted = new AbortedSpans();
+  private StoredAborts storedAborts = StoredAborts.NONE;
 
   /** The first offset of each producer's open transaction, lowest first. */
   private final Map<Long, Long> open = new LinkedHashMap<>();
@@ -75,9 +78,43 @@ public final class TransactionTracker {
     return open.remove(event.producerId());
   }
 
+  /** Applies the events of the next segment, which may have to be read from a file. */
+  public void addSegment(SegmentIndex segment) {
+    List<TransactionEvent> events = segment.readTransactions();
+    events.forEach(this::add);
+    if (segment.files().isPresent()) {
+      onStored(segment, events);
+    }
+  }
+
+  /**
+   * Releases the ranges of the aborted transactions within a segment whose index files have been
+   * written. Earlier snapshots keep them.
+   *
+   * @param events the segment's events, which have already been applied
+   */
+  public void onStored(SegmentIndex segment, List<TransactionEvent> events) {
+    long base = segment.baseOffset();
+    long end = segment.nextOffset();
+    if (aborted.overlaps(base, end) || storedAborts.overlaps(base, end)) {
+      AbortedSpans crossing =
+          aborted.filter((producerId, start, marker) -> start < base || marker >= end);
+      AbortedSpans within =
+          AbortedSpans.of(events)
+              .filter((producerId, start, marker) -> !crossing.contains(producerId, start));
+      aborted = crossing;
+      storedAborts =
+          within.isEmpty()
+              ? storedAborts.without(base, end)
+              : storedAborts.with(base, end, within.hashOfRange(base, end));
+      cachedState = null;
+    }
+  }
+
   /** Forgets the aborted transactions that ended below an offset. Earlier snapshots keep them. */
   public void forgetAbortedBelow(long offset) {
-    aborted = aborted.endingAfter(offset);
+    aborted = aborted.filter((producerId, start, marker) -> marker > offset);
+    storedAborts = storedAborts.endingAfter(offset);
     cachedState = null;
   }
 
@@ -134,8 +171,9 @@ public final class TransactionTracker {
   public AbortedTransactions transactions(OptionalLong firstOpenOffset) {
     List<Damage> unknown = new ArrayList<>(outcomes.unknownRanges());
     unknown.addAll(missingMarkers);
-    return open.isEmpty() && aborted.isEmpty() && unknown.isEmpty() && firstOpenOffset.isEmpty()
+    boolean hasAborts = !aborted.isEmpty() || !storedAborts.isEmpty();
+    return open.isEmpty() && !hasAborts && unknown.isEmpty() && firstOpenOffset.isEmpty()
         ? AbortedTransactions.NONE
-        : new AbortedTransactions(aborted, open, firstOpenOffset, unknown);
+        : new AbortedTransactions(aborted, storedAborts, open, firstOpenOffset, unknown);
   }
 }

@@ -12,7 +12,7 @@ import com.google.common.cache.Weigher;
  */
 public enum HeapShare {
   TIME_INDEXES(Group.INDEX, 25),
-  BLOCK_INDEXES(Group.INDEX, 6.25),
+  INDEX_CACHE(Group.INDEX, 6.25),
   SEGMENT_SUMMARIES(Group.INDEX, 100.0 / 12),
 
   CALLS(Group.CALLERS, 25),

@@ -4,7 +4,7 @@ package io.whence.model;
 public enum Origin {
   /** Index data in memory. */
   MEMORY,
-  /** Index data in memory and records read from the log. */
+  /** Index data on disk, or records read from the log. */
   LOG_SCAN,
   /**
    * A Kafka broker. Unlike results from the index, results from a broker are not guaranteed to be

@@ -11,7 +11,11 @@ enum PreloadMetric implements Metric {
   SEGMENTS_UNLOADED(
       "whence.preload.segments.unloaded",
       Kind.GAUGE,
-      "Segments without an in-memory time index; lookups read the log."),
+      "Segments without an in-memory time index; lookups read it from disk."),
+  PENDING_REBUILDS(
+      "whence.preload.pending.rebuilds",
+      Kind.GAUGE,
+      "Time index files that must still be converted from an earlier release, or rebuilt."),
   BYTES(
       "whence.preload.bytes",
       Kind.GAUGE,
@@ -20,6 +24,14 @@ enum PreloadMetric implements Metric {
       "whence.preload.budget.bytes",
       Kind.GAUGE,
       "Memory limit for time indexes, `whence.preload.memory`."),
+  DIRECTORY_BYTES(
+      "whence.preload.directory.bytes",
+      Kind.GAUGE,
+      "Memory used by the page directories of time indexes on disk."),
+  DIRECTORIES_UNLOADED(
+      "whence.preload.directories.unloaded",
+      Kind.GAUGE,
+      "Time indexes on disk whose page directory is not in memory; lookups read it too."),
   SUMMARY_BYTES(
       "whence.preload.summary.bytes",
       Kind.GAUGE,
@@ -39,7 +51,9 @@ enum PreloadMetric implements Metric {
       Kind.COUNTER,
       "Time indexes evicted from memory to make room for newer ones."),
   FAILURES(
-      "whence.preload.failures", Kind.COUNTER, "Time indexes that failed to load. Logged at WARN."),
+      "whence.preload.failures",
+      Kind.COUNTER,
+      "Time indexes that could not be loaded or rebuilt. Logged at WARN."),
   REBUILDS(
       "whence.preload.rebuilds",
       Kind.COUNTER,

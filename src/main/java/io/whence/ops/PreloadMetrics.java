@@ -34,6 +34,12 @@ public class PreloadMetrics implements PreloadEvents {
   public void registerGauges(Supplier<PreloadStatus> status) {
     gauge(PreloadMetric.SEGMENTS_LOADED, status, PreloadStatus::loadedCount);
     gauge(PreloadMetric.SEGMENTS_UNLOADED, status, PreloadStatus::unloadedCount);
+    gauge(PreloadMetric.PENDING_REBUILDS, status, current -> current.files().pendingRebuilds());
+    gauge(PreloadMetric.DIRECTORY_BYTES, status, current -> current.files().directoryBytes());
+    gauge(
+        PreloadMetric.DIRECTORIES_UNLOADED,
+        status,
+        current -> current.files().unloadedDirectories());
     gauge(PreloadMetric.BYTES, status, PreloadStatus::loadedBytes);
     gauge(PreloadMetric.BUDGET_BYTES, status, PreloadStatus::budgetBytes);
     gauge(PreloadMetric.SUMMARY_BYTES, status, PreloadStatus::summaryBytes);
@@ -75,6 +81,17 @@ public class PreloadMetrics implements PreloadEvents {
   public void onIndexRebuilt(Path log) {
     rebuilds.increment();
     LOG.warnf("rebuilt missing or corrupt index files: log=%s", log);
+  }
+
+  @Override
+  public void onConverting(int remainingFiles) {
+    if (remainingFiles > 0) {
+      LOG.infof(
+          "converting %d time index files of an earlier release, newest first; until then, their lookups read the log",
+          remainingFiles);
+    } else {
+      LOG.info("converted the time index files of an earlier release");
+    }
   }
 
   @Override

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CombinedSearch implements RecordSearch {
   private final RemoteSearch prefixSearch;
-  private final @Nullable IndexSearch replica;
+  private final @Nullable LocalSearch replica;
   private Bounded.@Nullable ScanRemainder scanRemainder;
 
-  CombinedSearch(RemoteSearch prefixSearch, @Nullable IndexSearch replica) {
+  CombinedSearch(RemoteSearch prefixSearch, @Nullable LocalSearch replica) {
     this.prefixSearch = prefixSearch;
     this.replica = replica;
   }
@@ -44,7 +44,7 @@ final class CombinedSearch implements RecordSearch {
     return result.value();
   }
 
-  private Optional<RecordStamp> searchReplica(Function<IndexSearch, Optional<RecordStamp>> search) {
+  private Optional<RecordStamp> searchReplica(Function<LocalSearch, Optional<RecordStamp>> search) {
     return replica == null ? Optional.empty() : search.apply(replica);
   }
 
@@ -144,7 +144,7 @@ final class CombinedSearch implements RecordSearch {
   public Optional<RecordStamp> firstWithMaxTimestamp() {
     long maxTimestampMs =
         prefixSearch.largestTimestampMs(
-            searchReplica(IndexSearch::firstWithMaxTimestamp)
+            searchReplica(LocalSearch::firstWithMaxTimestamp)
                 .map(RecordStamp::timestampMs)
                 .orElse(-1L));
     return maxTimestampMs < 0 ? Optional.empty() : firstAtOrAfter(0, maxTimestampMs);

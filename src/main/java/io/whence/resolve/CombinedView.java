@@ -152,9 +152,10 @@ public final class CombinedView implements LogView {
       return false;
     }
     long from = remote == null ? fromOffset : Math.max(fromOffset, local.firstOffset());
-    IndexSearch index = new IndexSearch(local, isolation, cancellation);
-    return !index.isReadable(from, local.endOffset(isolation))
-        || index.lastIn(window).filter(last -> last.offset() >= from).isPresent();
+    return !local.isReadable(from, local.endOffset(isolation), isolation)
+        || LocalSearch.run(local, isolation, cancellation, search -> search.lastIn(window))
+            .filter(last -> last.offset() >= from)
+            .isPresent();
   }
 
   @Override
@@ -295,9 +296,13 @@ public final class CombinedView implements LogView {
     }
     recordIndexMiss(Long.MAX_VALUE);
     try {
-      return combinedLookup.apply(
-          new CombinedSearch(
-              remote(), local == null ? null : new IndexSearch(local, isolation, cancellation)));
+      return local == null
+          ? combinedLookup.apply(new CombinedSearch(remote(), null))
+          : LocalSearch.run(
+              local,
+              isolation,
+              cancellation,
+              replica -> combinedLookup.apply(new CombinedSearch(remote(), replica)));
     } catch (WhenceException e) {
       wasLookupIncomplete |= RemoteSearch.isIncomplete(e);
       throw e;

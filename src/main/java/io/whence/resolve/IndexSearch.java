@@ -13,20 +13,18 @@ import io.whence.model.Origin;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimeWindow;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Searches one log snapshot. The log is read in <i>blocks</i> of about 4 KiB, and an index stores a
- * summary of each block so that blocks without a match can be skipped. A record is <i>visible</i>
- * if a consumer at the requested isolation level can read it. Not thread-safe.
+ * Searches a log snapshot, or a segment of it, that has no usable timeline. The log is read in
+ * <i>blocks</i> of about 4 KiB, and an index stores a summary of each block so that blocks without
+ * a match can be skipped. A record is <i>visible</i> if a consumer at the requested isolation level
+ * can read it. Not thread-safe.
  */
-final class IndexSearch implements RecordSearch {
+final class IndexSearch implements LocalSearch {
   private final LogSnapshot log;
   private final LogBounds bounds;
   private final IsolationLevel isolation;
   private final BlockCursor blocks;
-  private @Nullable WindowEdge firstEdge;
-  private @Nullable WindowEdge lastEdge;
 
   IndexSearch(LogSnapshot log, IsolationLevel isolation, Cancellation cancellation) {
     this(log, log.bounds(isolation), isolation, cancellation);
@@ -121,7 +119,7 @@ final class IndexSearch implements RecordSearch {
    * Visits the visible records of a range. A block is read only if its summary is not sufficient
    * for the visitor.
    */
-  void visit(OffsetRange range, RangeVisitor visitor) {
+  void visitBlocks(OffsetRange range, RangeVisitor visitor) {
     RecordVisitor inRange =
         (batch, record) -> {
           if (range.intersects(record.offset(), record.offset() + 1)) {
@@ -131,22 +129,20 @@ final class IndexSearch implements RecordSearch {
         };
     boolean hasBlock = blocks.moveToOffset(range.startOffset());
     while (hasBlock && blocks.startOffset() < range.endOffset()) {
-      boolean isSummarized = isBlockWithin(range) && visitor.visitBlock(blocks);
-      if (!isSummarized && !countEdge(range, visitor)) {
+      if (!isBlockWithin(range) || !visitor.visitBlock(blocks)) {
         blocks.readRecords(inRange);
       }
       hasBlock = blocks.moveToNext();
     }
   }
 
-  private boolean countEdge(OffsetRange range, RangeVisitor visitor) {
-    return visitor instanceof WindowCounter counter
-        && ((firstEdge != null && firstEdge.count(blocks, range, counter))
-            || (lastEdge != null && lastEdge.count(blocks, range, counter)));
+  @Override
+  public void visit(OffsetRange range, RangeCounter counter) {
+    visitBlocks(range, counter);
   }
 
-  /** Adds the visible records below an offset to a sample. */
-  void sample(long endOffset, LogStartSample sample) {
+  @Override
+  public void sample(long endOffset, LogStartSample sample) {
     boolean hasBlock = blocks.moveToStart();
     while (hasBlock && blocks.startOffset() < endOffset) {
       blocks.readRecords(
@@ -164,8 +160,8 @@ final class IndexSearch implements RecordSearch {
   public Optional<RecordStamp> firstIn(TimeWindow window) {
     boolean hasBlock = blocks.moveToOffset(0, window.fromMs());
     while (hasBlock && blocks.seekForward(window)) {
-      firstEdge = WindowEdge.read(blocks, window);
-      Optional<RecordStamp> hit = firstEdge.first();
+      Optional<RecordStamp> hit =
+          RecordFinder.first(blocks, (offset, recordMs) -> window.contains(recordMs));
       if (hit.isPresent()) {
         return hit;
       }
@@ -178,11 +174,8 @@ final class IndexSearch implements RecordSearch {
   public Optional<RecordStamp> lastIn(TimeWindow window) {
     boolean hasBlock = blocks.moveToEnd(window.toMs());
     while (hasBlock && blocks.seekBackward(window)) {
-      lastEdge =
-          firstEdge != null && firstEdge.isFor(blocks, window)
-              ? firstEdge
-              : WindowEdge.read(blocks, window);
-      Optional<RecordStamp> hit = lastEdge.last();
+      Optional<RecordStamp> hit =
+          RecordFinder.last(blocks, (offset, recordMs) -> window.contains(recordMs));
       if (hit.isPresent()) {
         return hit;
       }

@@ -19,6 +19,8 @@ import io.whence.model.UnreadRecords;
 import io.whence.model.WindowResolution;
 import io.whence.timeline.RecordTally;
 import io.whence.timeline.TimelineHit;
+import java.util.Arrays;
+import java.util.function.Supplier;
 
 /**
  * Resolves lookups against one log snapshot. Every result is exact: it equals the result of
@@ -27,12 +29,12 @@ import io.whence.timeline.TimelineHit;
  * DAMAGED_LOG}, {@code STORAGE_ERROR} or, on cancellation, {@code DEADLINE_EXCEEDED}.
  *
  * <p>All methods except {@link #resolveFromMemory} may read files and must not run on an event
- * loop. Most methods read a segment file only if the segment's <i>timeline</i> (its exact time
- * index) is not fully in memory. The exceptions are {@link #resolveFromLog} and {@link
- * #surveyTimestamps}, which do not use timelines. Thread-safe.
+ * loop. They search each segment's <i>timeline</i> (its exact time index), in memory or in its
+ * file, and read the log only where there is no usable timeline. {@link #surveyTimestamps} always
+ * reads the log. Thread-safe.
  */
 public final class LogResolver implements PartitionResolver {
-  /** Resolves from memory if possible, and otherwise from the log. */
+  /** Resolves from memory if possible, and otherwise from files. */
   public Resolution resolve(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation) {
     PositionResult result = new PositionResult();
@@ -44,7 +46,8 @@ public final class LogResolver implements PartitionResolver {
   @Override
   public Resolution resolveFromLog(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation) {
-    return new PositionResolver(new IndexSearch(log, isolation, cancellation)).resolve(position);
+    return LocalSearch.run(
+        log, isolation, cancellation, search -> new PositionResolver(search).resolve(position));
   }
 
   @Override
@@ -62,7 +65,8 @@ public final class LogResolver implements PartitionResolver {
   @Override
   public WindowResolution resolveWindow(
       LogSnapshot log, TimeWindow window, IsolationLevel isolation, Cancellation cancellation) {
-    return new WindowResolver(createSearch(log, isolation, cancellation), window).resolve();
+    return LocalSearch.run(
+        log, isolation, cancellation, search -> new WindowResolver(search, window).resolve());
   }
 
   /** Returns whether a window can be resolved from memory, quickly enough for an event loop. */
@@ -85,14 +89,15 @@ public final class LogResolver implements PartitionResolver {
     }
     return timelines != null
         && position instanceof Position.AtOrBefore before
-        && timelines.lastAtOrBefore(before.targetTimestampMs(), hit, new TimelineHit())
+        && timelines.lastAtOrBefore(before.targetTimestampMs(), hit)
             == TimelineSearch.Result.NOT_LOADED;
   }
 
   @Override
   public OffsetResolution resolveOffset(
       LogSnapshot log, long offset, IsolationLevel isolation, Cancellation cancellation) {
-    return new OffsetResolver(createSearch(log, isolation, cancellation)).resolve(offset);
+    return LocalSearch.run(
+        log, isolation, cancellation, search -> new OffsetResolver(search).resolve(offset));
   }
 
   /** Counts records in the visible part of a range. */
@@ -107,17 +112,22 @@ public final class LogResolver implements PartitionResolver {
    */
   public UnreadRecords summarizeUnread(
       LogSnapshot log, long fromOffset, IsolationLevel isolation, Cancellation cancellation) {
-    UnreadCounter counter = new UnreadCounter();
-    visitRange(log, fromOffset, Long.MAX_VALUE, isolation, cancellation, counter);
-    return counter.summary();
+    return visitRange(log, fromOffset, Long.MAX_VALUE, isolation, cancellation, UnreadCounter::new)
+        .summary();
   }
 
   /** Summarizes timestamps in the visible part of a range. */
   public RecordTimes summarizeTimestamps(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
-    RecordTally tally = new RecordTally();
-    TallyCounter counter = new TallyCounter(tally);
-    visitRange(log, range.startOffset(), range.endOffset(), isolation, cancellation, counter);
+    RecordTally tally =
+        visitRange(
+                log,
+                range.startOffset(),
+                range.endOffset(),
+                isolation,
+                cancellation,
+                () -> new TallyCounter(new RecordTally()))
+            .tally();
     return new RecordTimes(
         tally.recordCount(),
         tally.timestampedCount(),
@@ -134,7 +144,7 @@ public final class LogResolver implements PartitionResolver {
     TimestampSurveyor surveyor = new TimestampSurveyor(nowMs);
     if (log.firstOffset() < log.highWatermark()) {
       search.requireReadable(log.firstOffset(), log.highWatermark());
-      search.visit(new OffsetRange(log.firstOffset(), log.highWatermark()), surveyor);
+      search.visitBlocks(new OffsetRange(log.firstOffset(), log.highWatermark()), surveyor);
     }
     return surveyor.survey();
   }
@@ -147,9 +157,7 @@ public final class LogResolver implements PartitionResolver {
   public Histogram histogram(
       LogSnapshot log, TimeBuckets buckets, IsolationLevel isolation, Cancellation cancellation) {
     long[] counts = new long[buckets.count()];
-    RecordTally tally =
-        new RecordTally(buckets.fromMs(), buckets.toMs(), buckets.widthMs(), counts);
-    Origin origin = countBuckets(log, buckets, isolation, cancellation, new TallyCounter(tally));
+    Origin origin = countBuckets(log, buckets, isolation, cancellation, counts);
     LogBounds bounds = log.bounds(isolation);
     boolean affectedByDeletion =
         buckets.toMs() > 0 && log.mayHaveDeletedAtOrAfter(buckets.fromMs());
@@ -173,49 +181,64 @@ public final class LogResolver implements PartitionResolver {
       TimeBuckets buckets,
       IsolationLevel isolation,
       Cancellation cancellation,
-      RangeCounter counter) {
+      long[] counts) {
     long endOffset = log.endOffset(isolation);
     if (log.firstOffset() >= endOffset) {
       return Origin.MEMORY;
     }
     log.requireReadable(log.firstOffset(), endOffset, isolation);
+    return LocalSearch.run(
+        log,
+        isolation,
+        cancellation,
+        search -> {
+          Arrays.fill(counts, 0); // An earlier attempt may have failed.
+          RecordTally tally =
+              new RecordTally(buckets.fromMs(), buckets.toMs(), buckets.widthMs(), counts);
+          search.visit(offsetsOf(log, buckets, isolation), new TallyCounter(tally));
+          return search.origin();
+        });
+  }
+
+  /** Returns the offsets of the segments that may have records in the buckets. */
+  private static OffsetRange offsetsOf(
+      LogSnapshot log, TimeBuckets buckets, IsolationLevel isolation) {
+    long start = log.firstOffset();
+    long end = log.endOffset(isolation);
     TimelineSearch timelines = log.timelines(isolation);
     if (timelines == null) {
-      IndexSearch search = new IndexSearch(log, isolation, cancellation);
-      search.visit(new OffsetRange(log.firstOffset(), endOffset), counter);
-      return search.origin();
+      return new OffsetRange(start, end);
     }
-    SegmentSearch search = new SegmentSearch(log, timelines, isolation, cancellation);
-    search.visit(new TimeWindow(buckets.fromMs(), buckets.toMs()), counter);
-    return search.origin();
+    int first = timelines.firstSegmentAtOrAfter(buckets.fromMs());
+    int last = timelines.lastSegmentAtOrBefore(buckets.toMs() - 1);
+    return first > last
+        ? new OffsetRange(start, start)
+        : new OffsetRange(
+            Math.max(start, timelines.baseOffset(first)),
+            Math.min(end, timelines.nextOffset(last)));
   }
 
-  private static RangeSearch createSearch(
-      LogSnapshot log, IsolationLevel isolation, Cancellation cancellation) {
-    TimelineSearch timelines = log.timelines(isolation);
-    return timelines == null
-        ? new IndexSearch(log, isolation, cancellation)
-        : new SegmentSearch(log, timelines, isolation, cancellation);
-  }
-
-  private static void visitRange(
+  private static <T extends RangeCounter> T visitRange(
       LogSnapshot log,
       long startOffset,
       long endOffset,
       IsolationLevel isolation,
       Cancellation cancellation,
-      RangeCounter counter) {
+      Supplier<T> newCounter) {
     long start = Math.max(startOffset, log.logStartOffset());
     long end = Math.min(endOffset, log.endOffset(isolation));
     if (start >= end) {
-      return; // An empty range succeeds even if adjacent records are unreadable.
+      return newCounter.get(); // An empty range succeeds even if adjacent records are unreadable.
     }
     log.requireReadable(start, end, isolation);
-    TimelineSearch timelines = log.timelines(isolation);
-    if (timelines == null) {
-      new IndexSearch(log, isolation, cancellation).visit(new OffsetRange(start, end), counter);
-    } else {
-      new SegmentSearch(log, timelines, isolation, cancellation).visit(start, end, counter);
-    }
+    return LocalSearch.run(
+        log,
+        isolation,
+        cancellation,
+        search -> {
+          T counter = newCounter.get();
+          search.visit(new OffsetRange(start, end), counter);
+          return counter;
+        });
   }
 }

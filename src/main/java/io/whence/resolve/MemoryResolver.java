@@ -81,7 +81,7 @@ final class MemoryResolver {
       long targetMs,
       IsolationLevel isolation,
       PositionResult result) {
-    Result searchResult = search.lastAtOrBefore(targetMs, hit, nextHit);
+    Result searchResult = search.lastAtOrBefore(targetMs, hit);
     if (searchResult == Result.NOT_LOADED) {
       return false;
     }
@@ -109,9 +109,7 @@ final class MemoryResolver {
       PositionResult result) {
     // No timestamp is below Long.MIN_VALUE, and subtracting one would overflow.
     Result earlierRecordSearch =
-        targetMs == Long.MIN_VALUE
-            ? Result.NONE
-            : search.lastAtOrBefore(targetMs - 1, hit, nextHit);
+        targetMs == Long.MIN_VALUE ? Result.NONE : search.lastAtOrBefore(targetMs - 1, hit);
     if (earlierRecordSearch == Result.NOT_LOADED) {
       return false;
     }
@@ -120,13 +118,13 @@ final class MemoryResolver {
     requireReadable(log, boundary, result.endOffset(), isolation);
     result.setBoundaryOffset(boundary);
     result.setAffectedByDeletion(hasDeletedRecords(result) && boundary == result.logStartOffset());
-    Result nextRecordSearch = hasEarlierRecord ? search.next(hit, nextHit) : search.first(nextHit);
+    Result nextRecordSearch = search.firstFrom(boundary, nextHit);
     if (nextRecordSearch == Result.NOT_LOADED) {
       return false;
     }
     // Find the last timestamped record, to check whether any record at or after the boundary has a
     // timestamp.
-    Result lastTimestampedSearch = search.lastAtOrBefore(Long.MAX_VALUE, hit, scratchHit);
+    Result lastTimestampedSearch = search.lastAtOrBefore(Long.MAX_VALUE, hit);
     if (lastTimestampedSearch == Result.NOT_LOADED) {
       return false;
     }
@@ -144,7 +142,7 @@ final class MemoryResolver {
 
   private boolean earliest(
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult result) {
-    Result firstRecordSearch = search.first(hit);
+    Result firstRecordSearch = search.firstFrom(0, hit);
     result.setFound(result.logStartOffset());
     // The log start offset is always known. Return the first record only if no corrupt or unindexed
     // range precedes it.

@@ -6,7 +6,7 @@ import io.whence.timeline.SegmentTimeline;
 /**
  * A {@link RangeVisitor} that can also process a whole segment without reading the log. It uses
  * either the segment's summary (record counts and timestamp range) or the segment's <i>timeline</i>
- * (its exact in-memory time index).
+ * (its exact time index).
  */
 interface RangeCounter extends RangeVisitor {
   /**
@@ -20,10 +20,7 @@ interface RangeCounter extends RangeVisitor {
    */
   boolean visitSummary(long recordCount, long timestampedCount, long minMs, long maxMs);
 
-  /**
-   * Visits the records in {@code [startOffset, endOffset)} using the segment's timeline, which must
-   * be complete.
-   */
+  /** Visits the records in {@code [startOffset, endOffset)} using the segment's timeline. */
   void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset);
 
   @Override

@@ -5,7 +5,6 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.TimelineBatch;
-import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +19,10 @@ public final class SearchBatch {
 
   private @Nullable LogSnapshot[] logs = new LogSnapshot[CAPACITY];
   private final long[] logStartOffsets = new long[CAPACITY];
+  private final long[] firstOffsets = new long[CAPACITY];
   private final long[] endOffsets = new long[CAPACITY];
   private final long[] untimedCounts = new long[CAPACITY];
   private final TimelineBatch timelineBatch = new TimelineBatch();
-  private final TimelineHit scratch = new TimelineHit();
 
   /** Returns whether this class can resolve the given position. */
   public static boolean supports(Position position) {
@@ -67,6 +66,7 @@ public final class SearchBatch {
       LogSnapshot log = logs[i];
       if (log != null) {
         logStartOffsets[i] = log.logStartOffset();
+        firstOffsets[i] = log.firstOffset();
         endOffsets[i] = log.endOffset(isolation);
         untimedCounts[i] = log.untimedCount();
         nonNullLogMask |= 1L << i;
@@ -88,18 +88,27 @@ public final class SearchBatch {
           i,
           log == null || log.mayHaveDeletedAtOrAfter(targetMs)
               ? null
-              : log.timelineForAtOrAfter(targetMs, isolation, scratch));
+              : log.timelineForAtOrAfter(targetMs, isolation));
     }
-    return timelineBatch.firstAtOrAfter(count, targetMs);
+    return withoutDeleted(timelineBatch.firstAtOrAfter(count, targetMs), count);
   }
 
   private long atOrBefore(int count, long targetMs, IsolationLevel isolation) {
     for (int i = 0; i < count; i++) {
       LogSnapshot log = logs[i];
-      timelineBatch.set(
-          i, log == null ? null : log.timelineForAtOrBefore(targetMs, isolation, scratch));
+      timelineBatch.set(i, log == null ? null : log.timelineForAtOrBefore(targetMs, isolation));
     }
-    return timelineBatch.lastAtOrBefore(count, targetMs);
+    return withoutDeleted(timelineBatch.lastAtOrBefore(count, targetMs), count);
+  }
+
+  /** A timeline keeps the records below its log's first offset until the segment is deleted. */
+  private long withoutDeleted(long found, int count) {
+    long[] offsets = timelineBatch.offsets();
+    long deleted = 0;
+    for (int i = 0; i < count; i++) {
+      deleted |= offsets[i] < firstOffsets[i] ? 1L << i : 0;
+    }
+    return found & ~deleted;
   }
 
   /**

@@ -7,7 +7,8 @@ import io.whence.timeline.SegmentTimeline;
 
 /**
  * Adds the visited records of an offset range to a {@link RecordTally}, which accumulates record
- * counts and timestamp statistics. Not thread-safe.
+ * counts and timestamp statistics. For a tally with buckets, the range must end where a segment
+ * ends. Not thread-safe.
  */
 record TallyCounter(RecordTally tally) implements RangeCounter {
   @Override
@@ -17,7 +18,11 @@ record TallyCounter(RecordTally tally) implements RangeCounter {
 
   @Override
   public void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset) {
-    timeline.tally(startOffset, endOffset, tally);
+    if (tally.hasBuckets()) {
+      timeline.countByTime(startOffset, tally);
+    } else {
+      timeline.tally(startOffset, endOffset, tally);
+    }
   }
 
   @Override

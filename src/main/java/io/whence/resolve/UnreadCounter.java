@@ -49,8 +49,7 @@ final class UnreadCounter implements RangeCounter {
       timeline.firstFrom(startOffset, hit);
       firstUnread = SegmentSearch.toRecordStamp(hit);
     }
-    // If a range ends before the segment's last record, tally.maxMs() is just an upper bound. This
-    // range extends to the log end, so the value is exact.
+
     visitSummary(tally.recordCount(), tally.timestampedCount(), tally.minMs(), tally.maxMs());
   }
 

@@ -31,7 +31,6 @@ public final class WindowBatch {
   private final SearchBatch firstRecords = new SearchBatch();
   private final SearchBatch lastRecords = new SearchBatch();
   private final TimelineHit hit = new TimelineHit();
-  private final TimelineHit next = new TimelineHit();
 
   /** Sets the log at an index below {@link #CAPACITY}. An index with a null log is skipped. */
   public void set(int index, @Nullable LogSnapshot log) {
@@ -64,7 +63,7 @@ public final class WindowBatch {
     TimelineSearch timelines = log.timelines(IsolationLevel.READ_UNCOMMITTED);
     return timelines != null
         && log.isReadable(offset, log.highWatermark(), IsolationLevel.READ_UNCOMMITTED)
-        && timelines.lastAtOrBefore(window.toMs() - 1, hit, next) == TimelineSearch.Result.FOUND
+        && timelines.lastAtOrBefore(window.toMs() - 1, hit) == TimelineSearch.Result.FOUND
         && hit.offset() < offset;
   }
 
@@ -86,7 +85,11 @@ public final class WindowBatch {
     }
     OffsetRange range = new OffsetRange(first.offset(), last.offset() + 1);
     WindowCounter counter = new WindowCounter(window, log.firstOffset());
-    counter.visitTimeline(timeline, range.startOffset(), range.endOffset());
+    if (timeline.isOrdered()) {
+      counter.add(timeline.count(range.startOffset(), range.endOffset()), 0);
+    } else {
+      counter.visitTimeline(timeline, range.startOffset(), range.endOffset());
+    }
     return new WindowResolution(
         Outcome.FOUND,
         range,

@@ -25,10 +25,6 @@ final class WindowCounter implements RangeCounter {
     this.logStartOffset = logStartOffset;
   }
 
-  TimeWindow window() {
-    return window;
-  }
-
   long recordCount() {
     return recordCount;
   }
@@ -60,16 +56,11 @@ final class WindowCounter implements RangeCounter {
   public void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset) {
     long[] insideCount = new long[1];
     long widthMs = Math.max(1, window.toMs() - window.fromMs());
-    RecordTally tally = new RecordTally(window.fromMs(), window.toMs(), widthMs, insideCount);
-    RecordTally rangeTally = tally;
-    if (timeline.hasSortedTimestamps()) {
-      // The window has no records outside the offset range, so the faster count over the whole
-      // timeline has the same result.
-      timeline.tally(logStartOffset, Long.MAX_VALUE, tally);
-      rangeTally = new RecordTally();
-    }
-    timeline.tally(startOffset, endOffset, rangeTally);
-    add(rangeTally.recordCount(), rangeTally.recordCount() - insideCount[0]);
+    // The window has no records outside the offset range, so they can be counted by time alone.
+    timeline.countByTime(
+        logStartOffset, new RecordTally(window.fromMs(), window.toMs(), widthMs, insideCount));
+    long records = timeline.count(startOffset, endOffset);
+    add(records, records - insideCount[0]);
   }
 
   @Override

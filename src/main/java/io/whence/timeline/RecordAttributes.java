@@ -79,17 +79,6 @@ final class RecordAttributes {
     return new RecordAttributes(allOffsets, allEpochs, allTypes);
   }
 
-  /** Returns a copy that contains only the last run. */
-  RecordAttributes last() {
-    int count = offsets.length;
-    return count < 2
-        ? this
-        : new RecordAttributes(
-            Arrays.copyOfRange(offsets, count - 1, count),
-            Arrays.copyOfRange(leaderEpochs, count - 1, count),
-            Arrays.copyOfRange(logAppendTime, count - 1, count));
-  }
-
   TimestampType timestampType(long offset) {
     return runCount == 1 ? onlyType : type(run(offset));
   }
@@ -99,15 +88,9 @@ final class RecordAttributes {
     return runCount == 1 ? onlyLeaderEpoch : leaderEpochs[run(offset)];
   }
 
-  /**
-   * Returns whether all records in this instance and in {@code other} have the same timestamp type
-   * and leader epoch.
-   */
-  boolean isUniformWith(RecordAttributes other) {
-    return runCount == 1
-        && other.runCount == 1
-        && onlyLeaderEpoch == other.onlyLeaderEpoch
-        && onlyType == other.onlyType;
+  /** Returns whether all records have the same timestamp type and leader epoch. */
+  boolean isUniform() {
+    return runCount == 1;
   }
 
   private int run(long offset) {

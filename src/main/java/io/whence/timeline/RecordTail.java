@@ -1,148 +1,65 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Staircases.PartSummary;
-import java.util.Arrays;
-
 /**
- * The offsets and timestamps of the newest records in an active segment. They are kept in plain
- * arrays until there are enough records to compress into a {@link Part} of the segment's time
- * index. Only the first {@code count} elements belong to this instance; a newer instance may share
- * the arrays and use more elements. Searches return an index into the arrays. Immutable.
+ * The newest {@linkplain Frame rows} of an active segment, which stay in plain arrays until they
+ * fill a frame. Only the first {@code rowCount} elements belong to this instance; a newer instance
+ * may share the arrays and use more. Time ranges are inclusive and must not be negative. Immutable.
  *
- * @param timestampMs the timestamp of each record; negative for a record without a timestamp
- * @param attributes the timestamp types and leader epochs, which may also cover earlier records
- * @param ordered whether all records have timestamps and the timestamps never decrease
- * @param minMs a lower bound of the timestamps
+ * @param recordsBefore the number of records in all earlier rows
+ * @param timestampsMs negative for a row without a timestamp
+ * @param attributes may also cover earlier records
  */
 @SuppressWarnings("ArrayRecordComponent")
 record RecordTail(
     long[] offsets,
-    long[] timestampMs,
-    int count,
-    RecordAttributes attributes,
-    boolean ordered,
-    long minMs)
-    implements OrderedRecords {
+    long[] timestampsMs,
+    int[] recordsBefore,
+    int rowCount,
+    int recordCount,
+    Times times,
+    RecordAttributes attributes) {
   static final RecordTail EMPTY =
-      new RecordTail(new long[0], new long[0], 0, RecordAttributes.NONE, true, Long.MAX_VALUE);
+      new RecordTail(
+          new long[0],
+          new long[0],
+          new int[0],
+          0,
+          0,
+          new Times(Long.MAX_VALUE, Long.MIN_VALUE, true),
+          RecordAttributes.NONE);
 
   /**
-   * Returns the index of the first record at or after a time, or {@code count} if there is none.
+   * The range of the timestamps.
+   *
+   * @param isOrdered whether every row has a timestamp, and the timestamps never decrease
    */
-  int firstAtOrAfter(long ms) {
-    if (ordered) {
-      return countLessThan(timestampMs, ms);
-    }
-    int record = 0;
-    while (record < count && timestampMs[record] < ms) {
-      record++;
-    }
-    return record;
+  record Times(long minMs, long maxMs, boolean isOrdered) {}
+
+  int length(int row) {
+    return countBefore(row + 1) - recordsBefore[row];
   }
 
-  /** Returns the index of the last record at or before a time, or -1 if there is none. */
-  int lastAtOrBefore(long ms) {
-    if (ms < minMs) {
-      return -1;
-    }
-    if (ordered && ms < Long.MAX_VALUE) {
-      return countLessThan(timestampMs, ms + 1) - 1;
-    }
-    int record = count - 1;
-    while (record >= 0 && (timestampMs[record] > ms || timestampMs[record] < 0)) {
-      record--;
-    }
-    return record;
+  private int countBefore(int row) {
+    return row < rowCount ? recordsBefore[row] : recordCount;
   }
 
-  /**
-   * Returns the index of the first record with the largest timestamp, or -1 if no record has a
-   * timestamp.
-   */
-  int firstWithLargestTimestamp() {
-    if (ordered && count > 0) {
-      return countLessThan(timestampMs, timestampMs[count - 1]);
-    }
-    long maxMs = -1;
-    int largest = -1;
-    for (int record = 0; record < count; record++) {
-      if (timestampMs[record] > maxMs) {
-        maxMs = timestampMs[record];
-        largest = record;
-      }
-    }
-    return largest;
+  /** Counts the records of a row that are at or above an offset. */
+  private long lengthFrom(int row, long offset) {
+    return Math.max(0, length(row) - Math.max(0, offset - offsets[row]));
   }
 
-  /**
-   * Returns the index of the first record at or above an offset, or {@code count} if there is none.
-   */
-  int firstFrom(long offset) {
-    return countLessThan(offsets, offset);
+  /** Returns the first row with a record at or above an offset, or else the row count. */
+  private int rowFrom(long offset) {
+    int row = countLessThan(offsets, offset);
+    return row > 0 && lengthFrom(row - 1, offset) > 0 ? row - 1 : row;
   }
 
-  /**
-   * Returns the index of the first record at or above an offset that is in an inclusive time range,
-   * or {@code count} if there is none.
-   */
-  int firstIn(long startOffset, long fromMs, long lastMs) {
-    if (lastMs < minMs) {
-      return count;
-    }
-    int record = Math.max(firstFrom(startOffset), firstAtOrAfter(fromMs));
-    while (record < count && (timestampMs[record] < fromMs || timestampMs[record] > lastMs)) {
-      record++;
-    }
-    return record;
-  }
-
-  /** Returns the index of the last record in an inclusive time range, or -1 if there is none. */
-  int lastIn(long fromMs, long lastMs) {
-    int record = lastAtOrBefore(lastMs);
-    while (record >= 0 && (timestampMs[record] < fromMs || timestampMs[record] > lastMs)) {
-      record--;
-    }
-    return record;
-  }
-
-  void tally(long startOffset, long endOffset, RecordTally tally) {
-    if (ordered) {
-      tally.addOrdered(this, startOffset, endOffset);
-      return;
-    }
-    int end = firstFrom(endOffset);
-    for (int record = firstFrom(startOffset); record < end; record++) {
-      tally.add(timestampMs[record], 1);
-    }
-  }
-
-  @Override
-  public long countBefore(long ms) {
-    return firstAtOrAfter(ms);
-  }
-
-  @Override
-  public long countBelow(long offset) {
-    return firstFrom(offset);
-  }
-
-  @Override
-  public long firstMsFrom(long offset) {
-    return timestampMs[firstFrom(offset)];
-  }
-
-  @Override
-  public long maxMs() {
-    return timestampMs[count - 1];
-  }
-
-  /** Returns how many of the first {@code count} elements are less than a value. */
   private int countLessThan(long[] sorted, long value) {
-    if (count == 0 || sorted[0] >= value) {
+    if (rowCount == 0 || sorted[0] >= value) {
       return 0;
     }
     int low = 1;
-    int high = count;
+    int high = rowCount;
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (sorted[middle] < value) {
@@ -154,50 +71,86 @@ record RecordTail(
     return low;
   }
 
-  RecordTail startingAt(long offset) {
-    int firstRetained = firstFrom(offset);
-    return firstRetained == 0
-        ? this
-        : new RecordTail(
-            Arrays.copyOfRange(offsets, firstRetained, count),
-            Arrays.copyOfRange(timestampMs, firstRetained, count),
-            count - firstRetained,
-            attributes,
-            isOrderedFrom(firstRetained),
-            minMs);
+  private boolean overlaps(long fromMs, long lastMs) {
+    return times.maxMs >= fromMs && times.minMs <= lastMs;
   }
 
-  Part pack() {
-    if (count == 0) {
-      return Staircases.EMPTY;
-    }
-    PartSummary summary = new PartSummary(offsets[0], timestampMs[0], offsets[count - 1], ordered);
-    if (ordered) {
-      return runs().toTimeline(summary, attributes);
-    }
-    FramesWriter frames = new FramesWriter(count);
-    for (int record = 0; record < count; record++) {
-      frames.add(timestampMs[record], offsets[record], 1);
-    }
-    return frames.toFrames(summary, attributes);
+  boolean firstFrom(long offset, TimelineHit hit) {
+    int row = rowFrom(offset);
+    return row < rowCount
+        ? hit.set(Math.max(offset, offsets[row]), timestampsMs[row], attributes)
+        : hit.clear();
   }
 
-  private boolean isOrderedFrom(int first) {
-    long lastMs = 0;
-    for (int record = first; record < count; record++) {
-      if (timestampMs[record] < lastMs) {
-        return false;
+  boolean firstIn(long startOffset, long fromMs, long lastMs, TimelineHit hit) {
+    if (overlaps(fromMs, lastMs)) {
+      int first = times.isOrdered ? countLessThan(timestampsMs, fromMs) : 0;
+      for (int row = Math.max(first, rowFrom(startOffset)); row < rowCount; row++) {
+        if (timestampsMs[row] >= fromMs && timestampsMs[row] <= lastMs) {
+          return hit.set(Math.max(startOffset, offsets[row]), timestampsMs[row], attributes);
+        }
       }
-      lastMs = timestampMs[record];
     }
-    return true;
+    return hit.clear();
   }
 
-  private RunsWriter runs() {
-    RunsWriter runs = new RunsWriter();
-    for (int record = 0; record < count; record++) {
-      runs.add(timestampMs[record], offsets[record], offsets[record]);
+  boolean lastIn(long fromMs, long lastMs, TimelineHit hit) {
+    if (overlaps(fromMs, lastMs)) {
+      boolean canSkip = times.isOrdered && lastMs < times.maxMs;
+      int end = canSkip ? countLessThan(timestampsMs, lastMs + 1) : rowCount;
+      for (int row = end - 1; row >= 0; row--) {
+        if (timestampsMs[row] >= fromMs && timestampsMs[row] <= lastMs) {
+          return hit.set(offsets[row] + length(row) - 1, timestampsMs[row], attributes);
+        }
+      }
     }
-    return runs;
+    return hit.clear();
+  }
+
+  /** Returns the largest timestamp at or above an offset, or a negative value if there is none. */
+  long maxMsFrom(long startOffset) {
+    int first = rowFrom(startOffset);
+    long maxMs = first == 0 ? times.maxMs : -1;
+    for (int row = first; first > 0 && row < rowCount; row++) {
+      maxMs = Math.max(maxMs, timestampsMs[row]);
+    }
+    return maxMs;
+  }
+
+  long countBelow(long offset) {
+    int row = rowFrom(offset);
+    return countBefore(row) + (row < rowCount ? Math.max(0, offset - offsets[row]) : 0);
+  }
+
+  /** Adds the records of a non-empty offset range to a tally without buckets. */
+  void tally(long startOffset, long endOffset, RecordTally tally) {
+    int from = rowFrom(startOffset);
+    int to = countLessThan(offsets, endOffset);
+    if (from < to && times.isOrdered) {
+      long count = countBelow(endOffset) - countBelow(startOffset);
+      tally.addSummary(count, count, timestampsMs[from], timestampsMs[to - 1]);
+      return;
+    }
+    for (int row = from; row < to; row++) {
+      tally.add(timestampsMs[row], lengthFrom(row, startOffset) - lengthFrom(row, endOffset));
+    }
+  }
+
+  /** Adds to a tally's buckets the records at or above an offset that are in a time range. */
+  void countByTime(long startOffset, long fromMs, long lastMs, RecordTally tally) {
+    int row = overlaps(fromMs, lastMs) ? rowFrom(startOffset) : rowCount;
+    while (row < rowCount) {
+      long ms = timestampsMs[row];
+      int end = row + 1;
+      if (times.isOrdered) {
+        end = ms > lastMs ? rowCount : countLessThan(timestampsMs, tally.boundaryAfter(ms));
+      }
+      tally.add(ms, lengthFrom(row, startOffset) + countBefore(end) - countBefore(row + 1));
+      row = end;
+    }
+  }
+
+  long sizeInBytes() {
+    return (long) offsets.length * (2 * Long.BYTES + Integer.BYTES);
   }
 }

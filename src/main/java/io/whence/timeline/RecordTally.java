@@ -54,11 +54,18 @@ public final class RecordTally {
 
   /**
    * Returns the largest timestamp, or -1 if there is none. The result is undefined for a tally with
-   * buckets. The result can be too high when only part of a time index was bucketStartIndex,
-   * because the index's largest timestamp may belong to a record after the counted offset range.
+   * buckets.
    */
   public long maxMs() {
     return maxMs;
+  }
+
+  long fromMs() {
+    return fromMs;
+  }
+
+  long toMs() {
+    return toMs;
   }
 
   /**
@@ -104,31 +111,7 @@ public final class RecordTally {
     }
   }
 
-  void addOrdered(OrderedRecords records, long startOffset, long endOffset) {
-    long start = records.countBelow(startOffset);
-    long end = records.countBelow(endOffset);
-    if (start >= end) {
-      return;
-    }
-    recordCount += end - start;
-    timestampedCount += end - start;
-    if (!hasBuckets()) {
-      minMs = Math.min(minMs, records.firstMsFrom(startOffset));
-      maxMs = Math.max(maxMs, records.maxMs());
-      return;
-    }
-    long ms = Math.max(fromMs, records.minMs());
-    long bucketStartIndex = Math.max(start, records.countBefore(ms));
-    while (ms < toMs && bucketStartIndex < end) {
-      int bucket = bucketOf(ms);
-      ms = endOf(bucket);
-      long bucketEndIndex = Math.max(bucketStartIndex, Math.min(end, records.countBefore(ms)));
-      counts[bucket] += bucketEndIndex - bucketStartIndex;
-      bucketStartIndex = bucketEndIndex;
-    }
-  }
-
-  boolean hasBuckets() {
+  public boolean hasBuckets() {
     return counts.length > 0;
   }
 

@@ -1,37 +1,27 @@
 package io.whence.timeline;
 
 import io.whence.model.TimestampType;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches many segment {@linkplain SegmentTimeline timelines} for the same timestamp. A single
+ * Searches many {@linkplain SegmentTimeline timelines} in memory for the same timestamp. A single
  * search is a chain of dependent memory reads, each of which may miss the CPU cache. Each loop in
  * this class performs one step of that chain for all timelines, so that the processor can overlap
  * the cache misses. Each timeline occupies a numbered slot, and sets of slots are represented as
  * bit masks. Not thread-safe.
- *
- * <p>A timeline consists of {@link Part parts}, each of which covers a range of records. A part is
- * searched either through a <em>staircase</em>, which is a sorted table of its running timestamp
- * maxima or minima, or through its <em>frames</em>, which are bit-packed blocks that list every
- * record.
  */
 public final class TimelineBatch {
   public static final int CAPACITY = Long.SIZE;
 
+  private static final long[] NO_PAGE = {};
+
   private @Nullable SegmentTimeline[] timelines = new SegmentTimeline[CAPACITY];
-  private @Nullable PackedTable[] staircases = new PackedTable[CAPACITY];
-  private final int[] parts = new int[CAPACITY];
+
+  /** The page and frame that hold each slot's result; {@link #NO_PAGE} if it is not in a page. */
+  private long[][] pages = new long[CAPACITY][];
+
   private final int[] frames = new int[CAPACITY];
-  private final int[] rows = new int[CAPACITY];
 
-  /**
-   * For parts that are searched through their frames: the position of the frame, and the row at
-   * which the scan starts.
-   */
-  private final int[] positions = new int[CAPACITY];
-
-  private final int[] scanRows = new int[CAPACITY];
   private final long[] offsets = new long[CAPACITY];
   private final long[] timestampsMs = new long[CAPACITY];
   private final int[] leaderEpochs = new int[CAPACITY];
@@ -54,7 +44,7 @@ public final class TimelineBatch {
    */
   public void clear() {
     timelines = new SegmentTimeline[CAPACITY];
-    staircases = new PackedTable[CAPACITY];
+    pages = new long[CAPACITY][];
   }
 
   /**
@@ -64,108 +54,22 @@ public final class TimelineBatch {
    * @return a bit mask of the slots for which a record was found
    */
   public long firstAtOrAfter(int count, long timestampMs) {
-    long slotsWithoutStaircase = 0;
-    for (int i = 0; i < count; i++) {
-      SegmentTimeline timeline = timelines[i];
-      int part = timeline == null ? -1 : timeline.firstPartWithRecordAtOrAfter(timestampMs);
-      parts[i] = part;
-      PackedTable staircase = timeline == null || part < 0 ? null : timeline.ascending(part);
-      staircases[i] = staircase;
-      slotsWithoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
-    }
-    search(count, timestampMs);
-    locateFrames(slotsWithoutStaircase, timestampMs, true);
-    return readResults(count, timestampMs, true);
+    return search(count, timestampMs, true);
   }
 
-  /**
-   * Like {@link #firstAtOrAfter}, but finds the last record at or before a time, which must be less
-   * than {@link Long#MAX_VALUE}.
-   */
+  /** Like {@link #firstAtOrAfter}, but finds the last record at or before a time. */
   public long lastAtOrBefore(int count, long timestampMs) {
-    long slotsWithoutStaircase = 0;
-    for (int i = 0; i < count; i++) {
-      SegmentTimeline timeline = timelines[i];
-      int part = timeline == null ? -1 : timeline.lastPartWithRecordAtOrBefore(timestampMs);
-      parts[i] = part;
-      PackedTable staircase = timeline == null || part < 0 ? null : timeline.descending(part);
-      staircases[i] = staircase;
-      slotsWithoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
-    }
-    search(count, timestampMs + 1);
-    locateFrames(slotsWithoutStaircase, timestampMs, false);
-    return readResults(count, timestampMs, false);
+    return search(count, timestampMs, false);
   }
 
-  /** Performs {@link PackedTable#firstAtOrAfter} on every staircase (see {@link Staircases}). */
-  private void search(int count, long timestampMs) {
-    for (int i = 0; i < count; i++) {
-      PackedTable staircase = staircases[i];
-      frames[i] = staircase == null ? -1 : staircase.lastFrameBefore(timestampMs);
-    }
-    long sum = 0;
-    for (int i = 0; i < count; i++) {
-      PackedTable staircase = staircases[i];
-      sum += staircase == null || frames[i] < 0 ? 0 : staircase.prefetch(frames[i]);
-    }
-    prefetchSink = sum;
-    for (int i = 0; i < count; i++) {
-      PackedTable staircase = staircases[i];
-      rows[i] =
-          staircase == null || frames[i] < 0 ? 0 : staircase.candidateRows(frames[i], timestampMs);
-    }
-    for (int i = 0; i < count; i++) {
-      PackedTable staircase = staircases[i];
-      if (staircase != null && frames[i] >= 0) {
-        rows[i] = staircase.search(frames[i], rows[i], timestampMs);
-      }
-    }
-  }
-
-  /**
-   * For each given slot, whose part has no staircase, finds and prefetches the frame that holds the
-   * result.
-   */
-  private void locateFrames(long slots, long timestampMs, boolean ascending) {
-    long sum = 0;
-    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
-      sum += framesAt(Long.numberOfTrailingZeros(remaining)).prefetchSummaries();
-    }
-    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
-      int i = Long.numberOfTrailingZeros(remaining);
-      RecordFrames part = framesAt(i);
-      positions[i] =
-          ascending
-              ? part.firstFrameStartAtOrAfter(timestampMs)
-              : part.startOfFrame(part.lastFrame(Integer.MAX_VALUE, 0, timestampMs));
-    }
-    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
-      int i = Long.numberOfTrailingZeros(remaining);
-      long[] words = framesAt(i).words();
-      sum += words[positions[i]] + words[positions[i] + Frame.HEADER_WORDS - 1];
-    }
-    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
-      int i = Long.numberOfTrailingZeros(remaining);
-      long[] words = framesAt(i).words();
-      scanRows[i] =
-          ascending
-              ? Frame.rowsBefore(words, positions[i], timestampMs)
-              : Frame.rowsUpTo(words, positions[i], timestampMs);
-      sum += Frame.prefetch(words, positions[i], scanRows[i]);
-    }
-    prefetchSink += sum;
-  }
-
-  private RecordFrames framesAt(int slot) {
-    return Objects.requireNonNull(timelines[slot]).frames(parts[slot]);
-  }
-
-  private long readResults(int count, long timestampMs, boolean ascending) {
+  private long search(int count, long timestampMs, boolean forFirst) {
+    locatePages(count, timestampMs, forFirst);
+    locateFrames(count, timestampMs, forFirst);
     long found = 0;
     logAppendTimeMask = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
-      if (timeline != null && read(timeline, i, timestampMs, ascending)) {
+      if (timeline != null && read(timeline, i, timestampMs, forFirst)) {
         offsets[i] = hit.offset();
         timestampsMs[i] = hit.timestampMs();
         leaderEpochs[i] = Math.max(-1, hit.leaderEpoch());
@@ -176,31 +80,72 @@ public final class TimelineBatch {
     return found;
   }
 
-  private boolean read(SegmentTimeline timeline, int slot, long timestampMs, boolean ascending) {
-    if (parts[slot] < 0) {
-      return ascending
-          ? timeline.firstInTail(timestampMs, hit)
-          : timeline.lastInTail(timestampMs, hit);
+  private @Nullable TimeRanges times(int slot, long timestampMs, boolean forFirst) {
+    SegmentTimeline timeline = timelines[slot];
+    if (timeline == null) {
+      return null;
     }
-    int part = parts[slot];
-    PackedTable staircase = staircases[slot];
-    if (staircase != null) {
-      return ascending
-          ? timeline.readAscending(part, staircase, rows[slot], hit)
-          : timeline.readDescending(part, staircase, rows[slot] - 1, hit);
-    }
-    return readFrame(timeline, slot, timestampMs, ascending);
+    return forFirst
+        ? timeline.timesIfAtOrAfter(timestampMs)
+        : timeline.timesIfAtOrBefore(timestampMs);
   }
 
-  private boolean readFrame(
-      SegmentTimeline timeline, int slot, long timestampMs, boolean ascending) {
-    int part = parts[slot];
-    if (ascending) {
-      timeline.frames(part).readFirstAtOrAfter(positions[slot], scanRows[slot], timestampMs, hit);
-    } else {
-      timeline.frames(part).readLastAtOrBefore(positions[slot], scanRows[slot], timestampMs, hit);
+  private void locatePages(int count, long timestampMs, boolean forFirst) {
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      TimeRanges times = times(i, timestampMs, forFirst);
+      sum += times == null ? 0 : times.prefetch(timestampMs, forFirst);
     }
-    return timeline.setAttributes(part, hit);
+    prefetchSink = sum;
+    for (int i = 0; i < count; i++) {
+      TimeRanges times = times(i, timestampMs, forFirst);
+      if (times == null) {
+        frames[i] = -1;
+      } else {
+        frames[i] =
+            forFirst ? times.firstAtOrAfter(timestampMs) : times.lastAtOrBefore(timestampMs);
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      SegmentTimeline timeline = timelines[i];
+      pages[i] = timeline == null || frames[i] < 0 ? NO_PAGE : timeline.loadedPage(frames[i]);
+    }
+  }
+
+  private void locateFrames(int count, long timestampMs, boolean forFirst) {
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += frames[i] < 0 ? 0 : Page.prefetch(pages[i], forFirst);
+    }
+    for (int i = 0; i < count; i++) {
+      if (frames[i] >= 0) {
+        frames[i] =
+            forFirst
+                ? Page.frameAtOrAfter(pages[i], timestampMs)
+                : Page.frameAtOrBefore(pages[i], timestampMs);
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      sum += frames[i] < 0 ? 0 : Frame.prefetchHeader(pages[i], frames[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      sum += frames[i] < 0 ? 0 : FrameSearch.prefetch(pages[i], frames[i], timestampMs, forFirst);
+    }
+    prefetchSink += sum;
+  }
+
+  private boolean read(SegmentTimeline timeline, int slot, long timestampMs, boolean forFirst) {
+    if (frames[slot] < 0) {
+      return forFirst
+          ? timeline.firstAtOrAfter(0, timestampMs, hit)
+          : timeline.lastAtOrBefore(timestampMs, hit);
+    }
+    if (forFirst) {
+      Page.readFirstAtOrAfter(pages[slot], frames[slot], timestampMs, hit);
+    } else {
+      Page.readLastAtOrBefore(pages[slot], frames[slot], timestampMs, hit);
+    }
+    return timeline.setPageAttributes(hit);
   }
 
   /** Returns the timeline that was set for a slot. */

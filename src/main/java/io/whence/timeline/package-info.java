@@ -1,5 +1,5 @@
 /**
- * The compressed in-memory time index of a segment.
+ * The compressed time index of a segment, in memory or in a file.
  *
  * <p>Entry point: {@link io.whence.timeline.SegmentTimeline}.
  */

@@ -103,7 +103,7 @@ public final class TestLogs {
     AbortedTransactions transactions =
         AbortedTransactions.of(
             views.stream().map(SegmentView::index).toList(), Map.of(), List.of());
-    LogStartTrim.apply(views, logStartOffset);
+
     return new Loaded(
         new DeletionTracker()
             .annotate(

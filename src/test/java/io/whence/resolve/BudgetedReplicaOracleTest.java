@@ -2,6 +2,8 @@ package io.whence.resolve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.log.LogSnapshot;
+import io.whence.log.SegmentView;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.follower.LeaderRecords;
 import io.whence.log.preload.PreloadOptions;
@@ -18,16 +20,16 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Changes replicas at random under a budget that forces constant sealing, merging and eviction. */
 class BudgetedReplicaOracleTest {
   private static final int PARTITIONS = 3;
-  private static final int BUDGET_BYTES = 200_000;
+
   private static final int STEPS = 900;
-  private static final PreloadOptions OPTIONS =
-      new PreloadOptions(BUDGET_BYTES, PreloadOptions.Mode.ALL, 0, 160_000);
 
   @TempDir private Path directory;
   private final Random random = Seeds.random();
@@ -35,9 +37,13 @@ class BudgetedReplicaOracleTest {
   private final List<GeneratedPartition> leaders = new ArrayList<>();
   private final List<TreeSet<Long>> compacted = new ArrayList<>();
 
-  @Test
-  void randomChanges_keepTheBudgetAndExactResults() throws IOException {
-    try (BudgetedReplicas replicas = new BudgetedReplicas(directory, OPTIONS, background::add)) {
+  /** In the mode {@code LAZY}, every sealed timeline is on disk during the comparisons. */
+  @ParameterizedTest
+  @CsvSource({"ALL, 200000", "LAZY, 110000"})
+  void randomChanges_keepTheBudgetAndExactResults(PreloadOptions.Mode mode, int budgetBytes)
+      throws IOException {
+    PreloadOptions options = new PreloadOptions(budgetBytes, mode, 0, 160_000);
+    try (BudgetedReplicas replicas = new BudgetedReplicas(directory, options, background::add)) {
       for (int partition = 0; partition < PARTITIONS; partition++) {
         leaders.add(new GeneratedPartition(random.nextLong(), 60_000, partition > 0));
         compacted.add(new TreeSet<>());
@@ -48,15 +54,25 @@ class BudgetedReplicaOracleTest {
         int partition = random.nextInt(PARTITIONS);
         change(replicas, partition);
         // A budget this small is checked only after 16 KiB of growth.
-        assertThat(replicas.indexBytes()).as("step %d", step).isLessThan(BUDGET_BYTES + (16 << 10));
+        assertThat(replicas.indexBytes()).as("step %d", step).isLessThan(budgetBytes + (16 << 10));
         maxUnloaded = Math.max(maxUnloaded, replicas.preload.status().unloadedCount());
         if (step % 40 == 0) {
+          evictSealedTimelines(mode, replicas.log(partition).snapshot());
           ReplicaOracle.assertExact(
               replicas.log(partition), leaders.get(partition), compacted.get(partition), random);
         }
       }
       assertThat(maxUnloaded).isPositive();
       assertThat(replicas.warnings).isEmpty();
+    }
+  }
+
+  private static void evictSealedTimelines(PreloadOptions.Mode mode, LogSnapshot log) {
+    if (mode == PreloadOptions.Mode.LAZY) {
+      Stream.concat(
+              log.views().stream().filter(SegmentView::isStored),
+              log.storedCommittedViews().stream())
+          .forEach(view -> view.slot().evict());
     }
   }
 

@@ -9,7 +9,6 @@ import io.whence.log.follower.LeaderOffsets;
 import io.whence.log.follower.LeaderRecords;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
-import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
@@ -146,8 +145,6 @@ class ConcurrentReplicaLookupTest {
     assertThat(inMemory).as("%s %s in memory", position, isolation).isTrue();
     assertThat(BruteForce.comparable(fromMemory.toResolution()))
         .as("%s %s", position, isolation)
-        .isEqualTo(
-            BruteForce.comparable(
-                resolver.resolveFromLog(log, position, isolation, Cancellation.NONE)));
+        .isEqualTo(BruteForce.comparable(BlockSearches.resolve(log, position, isolation)));
   }
 }

@@ -298,7 +298,10 @@ class FollowedHeadOracleTest {
           runQuery(() -> resolver.resolveFromLog(log, position, isolation, Cancellation.NONE));
       assertThat(memory.map(BruteForce::comparable))
           .as("memory and files: %s %s", position, isolation)
-          .isEqualTo(files.map(BruteForce::comparable));
+          .isEqualTo(files.map(BruteForce::comparable))
+          .isEqualTo(
+              runQuery(() -> BlockSearches.resolve(log, position, isolation))
+                  .map(BruteForce::comparable));
       if (memory.isEmpty()) {
         assertThat(isIndependentOfHead(position, expected, isolation))
             .as(

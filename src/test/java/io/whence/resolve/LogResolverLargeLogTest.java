@@ -81,13 +81,14 @@ class LogResolverLargeLogTest extends WrittenLogFixture {
   }
 
   @Test
-  void timestampLookup_matchIsLastOfMillionRecords_readsOnlyOneLogBlock() throws IOException {
+  void timestampLookupWithoutTimeline_matchIsLastOfMillionRecords_readsOnlyOneLogBlock()
+      throws IOException {
     LogSnapshot log = load(millionRecordLog().indexIntervalBytes(4096));
     AtomicInteger blocks = new AtomicInteger();
 
     Resolution result =
-        resolver.resolveFromLog(
-            log, new AtOrAfter(5_000_000), READ_UNCOMMITTED, blocks::incrementAndGet);
+        new PositionResolver(new IndexSearch(log, READ_UNCOMMITTED, blocks::incrementAndGet))
+            .resolve(new AtOrAfter(5_000_000));
 
     assertFound(result, 999_999, 5_000_000);
     assertThat(result.origin()).isEqualTo(Origin.LOG_SCAN);

@@ -11,7 +11,7 @@ import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.follower.Follower;
 import io.whence.log.follower.LeaderOffsets;
-import io.whence.log.index.FirstVersionFiles;
+import io.whence.log.index.OutdatedFiles;
 import io.whence.log.index.PreloadEvents;
 import io.whence.log.preload.Preload;
 import io.whence.log.preload.PreloadOptions;
@@ -37,7 +37,6 @@ import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
-import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -65,7 +64,7 @@ class PreloadedLogOracleTest {
   private final LogResolver resolver = new LogResolver();
   private final Random random = Seeds.random();
   private final List<byte[]> batches = new ArrayList<>();
-  private boolean sawSortedTimestamps;
+
   private int batchedWindows;
   private long nextOffset;
   private long nowMs = 1_000;
@@ -99,12 +98,11 @@ class PreloadedLogOracleTest {
   }
 
   @Test
-  void logFarOutOfOrder_countsFromSortedTimestampsEqualBruteForce() throws IOException {
+  void logFarOutOfOrder_countsEqualBruteForce() throws IOException {
     for (int variant = 0; variant < 8; variant++) {
       generate(TimestampPattern.FAR_OUT_OF_ORDER, (variant & 1) != 0, (variant & 2) != 0);
       check((variant & 4) != 0, Restart.CLEAN, 1 << 20);
     }
-    assertThat(sawSortedTimestamps).isTrue();
   }
 
   @ParameterizedTest
@@ -132,7 +130,7 @@ class PreloadedLogOracleTest {
         log.append(ByteBuffer.wrap(batch), ends.get(i));
       }
       log.close();
-      FirstVersionFiles.downgrade(replica);
+      OutdatedFiles.downgrade(replica, 1 + random.nextInt(2));
       replicas.add(replica.toString());
     }
     KillHarness upgrader = new KillHarness(Upgrader.class, replicas, directory.resolve("errors"));
@@ -198,8 +196,7 @@ class PreloadedLogOracleTest {
     log.close();
     Directories.delete(replica);
     assertThatThrownBy(() -> TestLogs.offsets(snapshot)).isInstanceOf(WhenceException.class);
-    SegmentTimeline first = snapshot.segment(0).slot().timeline();
-    sawSortedTimestamps |= first != null && first.hasSortedTimestamps();
+
     BruteForce oracle = leader.oracle(start, stable);
     for (int i = 0; i < 60; i++) {
       checkTimes(snapshot, oracle, IsolationLevel.values()[i % 2]);
@@ -214,7 +211,7 @@ class PreloadedLogOracleTest {
       log.close();
     }
     if (restart == Restart.UPGRADE) {
-      FirstVersionFiles.downgrade(replica);
+      OutdatedFiles.downgrade(replica, 1 + random.nextInt(2));
     }
     return open(replica, segmentBytes);
   }
@@ -234,8 +231,7 @@ class PreloadedLogOracleTest {
 
           @Override
           public List<Log> preloadedLogs() {
-            return List.of(
-                new Log(new TopicPartition("t", 0), log.snapshot(), log::trimLoadedTimeline));
+            return List.of(new Log(new TopicPartition("t", 0), log.snapshot()));
           }
         });
     while (preload.runPass(Long.MAX_VALUE)) {}

@@ -54,15 +54,14 @@ class RandomLogRecordsTest {
 
   private static List<Visited> visit(LogSnapshot log, long from) {
     List<Visited> visited = new ArrayList<>();
-    log.readAll(
+    log.readWithOutcomes(
         from,
-        (batch, record) -> visited.add(new Visited(record.offset(), kind(log, batch))),
+        (batch, record, outcome) -> visited.add(new Visited(record.offset(), kind(batch, outcome))),
         Cancellation.NONE);
     return visited;
   }
 
-  private static OracleRecord.Kind kind(LogSnapshot log, RecordBatch batch) {
-    TransactionOutcome outcome = log.transactionOutcome(batch);
+  private static OracleRecord.Kind kind(RecordBatch batch, TransactionOutcome outcome) {
     assertThat(outcome == TransactionOutcome.NONE).isEqualTo(!batch.isTransactional());
     return switch (outcome) {
       case NONE, COMMITTED -> OracleRecord.Kind.DATA;

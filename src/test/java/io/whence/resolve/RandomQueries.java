@@ -153,6 +153,11 @@ final class RandomQueries {
     if (!BruteForce.comparable(actual).equals(expected)) {
       throw new AssertionError(mismatchMessage(position + " " + isolation, expected, actual));
     }
+    Resolution fromLog = BlockSearches.resolve(snapshot, position, isolation);
+    if (!BruteForce.comparable(fromLog).equals(expected)) {
+      throw new AssertionError(
+          mismatchMessage("log: " + position + " " + isolation, expected, fromLog));
+    }
     if (position instanceof Position.AtOrAfter p) {
       requireWarning(
           new TimeWindow(p.targetTimestampMs(), Long.MAX_VALUE), actual.affectedByDeletion());
@@ -213,6 +218,11 @@ final class RandomQueries {
     Object expected = oracle.resolveWindow(window, isolation);
     if (!actual.equals(expected)) {
       throw new AssertionError(mismatchMessage(window + " " + isolation, expected, actual));
+    }
+    Object fromLog = BruteForce.comparable(BlockSearches.resolve(snapshot, window, isolation));
+    if (!fromLog.equals(expected)) {
+      throw new AssertionError(
+          mismatchMessage("log: " + window + " " + isolation, expected, fromLog));
     }
   }
 

@@ -42,9 +42,14 @@ public final class BudgetedReplicas implements PreloadSource, AutoCloseable {
   }
 
   public BudgetedReplicas(Path root, PreloadOptions options, Executor background) {
+    this(root, options, new BlockIndexCache(1 << 20), background);
+  }
+
+  public BudgetedReplicas(
+      Path root, PreloadOptions options, BlockIndexCache cache, Executor background) {
     this.root = root;
-    preload = new Preload(options, new Warnings(), background);
-    memory = new LogMemory(new BlockIndexCache(1 << 20), preload);
+    preload = new Preload(options, cache, new Warnings(), background);
+    memory = preload.memory();
     preload.add(this);
   }
 
@@ -126,7 +131,7 @@ public final class BudgetedReplicas implements PreloadSource, AutoCloseable {
   @Override
   public List<Log> preloadedLogs() {
     return logs.values().stream()
-        .map(log -> new Log(log.partition(), log.snapshot(), log::trimLoadedTimeline, log::shrink))
+        .map(log -> new Log(log.partition(), log.snapshot(), log::shrink))
         .toList();
   }
 

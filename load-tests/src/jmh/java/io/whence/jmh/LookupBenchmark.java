@@ -50,7 +50,7 @@ public class LookupBenchmark {
   /** Searches the timeline of one segment directly. */
   @Benchmark
   public long timelineAlone(TimelineState state) {
-    state.timeline.firstAtOrAfter(state.nextMs(), state.hit);
+    state.timeline.firstAtOrAfter(0, state.nextMs(), state.hit);
     return state.hit.offset();
   }
 

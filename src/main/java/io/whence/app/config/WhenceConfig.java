@@ -51,10 +51,10 @@ public interface WhenceConfig {
   /** The cache for index data that is read on demand. */
   interface IndexCacheConfig {
     /**
-     * Size of the cache for block indexes, which locate each block (about 4 KiB) of a log segment;
-     * 0 disables it. All sources share the cache. It is used for record reads, and for lookups in
-     * segments that have out-of-order timestamps or whose time index is not in memory. Each GiB of
-     * log needs up to 13 MiB of cache. Default: 64 MiB, or 1/16 of the heap if that is less.
+     * Size of the cache for the indexes that are on disk; 0 disables it. All sources share the
+     * cache. Up to three quarters hold page directories, without which a lookup of an old time
+     * needs a second read. The rest holds block indexes, which locate records for reads and need up
+     * to 13 MiB per GiB of log. Default: 1/16 of the heap.
      */
     Optional<MemorySize> memory();
   }

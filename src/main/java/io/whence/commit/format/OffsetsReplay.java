@@ -14,7 +14,7 @@ import java.util.Map;
  * thread-safe.
  */
 public final class OffsetsReplay {
-  private final LogSnapshot log;
+
   private final String name;
   private final StoredResponseListener responseListener;
   private final GroupsBuilder builder = new GroupsBuilder();
@@ -28,8 +28,8 @@ public final class OffsetsReplay {
     void onStoredResponse(OffsetsKey.Request request, long responseTimeMs, long recordOffset);
   }
 
-  private OffsetsReplay(LogSnapshot log, String name, StoredResponseListener listener) {
-    this.log = log;
+  private OffsetsReplay(String name, StoredResponseListener listener) {
+
     this.name = name;
     this.responseListener = listener;
   }
@@ -42,13 +42,12 @@ public final class OffsetsReplay {
    */
   public static Map<String, Group> read(
       LogSnapshot log, String name, StoredResponseListener listener, Cancellation cancellation) {
-    OffsetsReplay replay = new OffsetsReplay(log, name, listener);
-    log.readAll(log.logStartOffset(), replay::visit, cancellation);
+    OffsetsReplay replay = new OffsetsReplay(name, listener);
+    log.readWithOutcomes(log.logStartOffset(), replay::visit, cancellation);
     return replay.builder.groups();
   }
 
-  private boolean visit(RecordBatch batch, RecordCursor record) {
-    TransactionOutcome outcome = log.transactionOutcome(batch);
+  private boolean visit(RecordBatch batch, RecordCursor record, TransactionOutcome outcome) {
     byte[] key = record.key();
     if (key == null
         || outcome == TransactionOutcome.ABORTED

@@ -255,13 +255,13 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
     }
 
     List<OffsetChange> find(Cancellation cancellation) {
-      log.readAll(log.logStartOffset(), this::visit, cancellation);
+      log.readWithOutcomes(log.logStartOffset(), this::visit, cancellation);
       return new ArrayList<>(newestFirst);
     }
 
-    private boolean visit(RecordBatch batch, RecordCursor record) {
+    private boolean visit(RecordBatch batch, RecordCursor record, TransactionOutcome outcome) {
       byte[] key = record.key();
-      TransactionOutcome outcome = log.transactionOutcome(batch);
+
       boolean isVisible =
           outcome != TransactionOutcome.ABORTED && outcome != TransactionOutcome.OPEN;
       if (isVisible && key != null && hasTargetKey(record, key)) {

@@ -1,6 +1,7 @@
 package io.whence.log.archive;
 
 import io.whence.log.SegmentView;
+import io.whence.log.file.AtomicFile;
 import io.whence.log.file.SegmentFile;
 import io.whence.log.index.BlockIndexFile;
 import io.whence.log.index.BlocksSummary;
@@ -75,32 +76,31 @@ final class ArchivedIndexCache {
   }
 
   private Optional<SegmentView> read(SegmentFile log, BlockIndexFile file) {
-    Optional<TimelineFile.Contents> timelineContents =
-        timelineFile(file).read(summary -> tryReserveAtOpen(summary.memoryBytes()));
-    if (timelineContents.isEmpty()) {
-      return file.read().map(contents -> withoutTimeline(log, contents, file));
+    Optional<TimelineFile.Contents> contents =
+        timelineFile(file).read(options.memory().timelines()::tryReserveAtOpen);
+    if (contents.isEmpty()) {
+      return file.read().map(blocks -> withoutTimeline(log, blocks, file));
     }
-    IndexFiles files = IndexFiles.of(log, timelineContents.get().summary(), file, options.memory());
-    return Optional.of(view(log, files, timelineContents.get().timeline()));
+    TimelineFile.Summary summary = contents.get().summary();
+    if (summary.layout().isEmpty()) {
+      // A cache that cannot be changed keeps this unused file.
+      var unused =
+          IndexFiles.siblingPath(file.path(), TimelineFile.OBSOLETE_SUFFIX).toFile().delete();
+    }
+    IndexFiles files = IndexFiles.of(log, summary, file, options.memory());
+    return Optional.of(new SegmentView(log, files, contents.get().timeline()));
   }
 
   private SegmentView withoutTimeline(
       SegmentFile log, BlockIndexFile.Contents contents, BlockIndexFile file) {
     BlocksSummary blocks = BlocksSummary.of(contents.index().blocks().load(), contents.crc());
-    IndexFiles files = IndexFiles.withBlocks(log, contents.index(), blocks, file, options.memory());
-    return view(log, files, Optional.empty());
-  }
-
-  private boolean tryReserveAtOpen(long timelineBytes) {
-    return options.memory().timelines().tryReserveAtOpen(timelineBytes);
-  }
-
-  private SegmentView view(SegmentFile log, IndexFiles files, Optional<SegmentTimeline> timeline) {
-    return new SegmentView(log, files.index(), timeline);
+    IndexFiles files =
+        new IndexFiles(log, contents.index(), blocks, file, Optional.empty(), options.memory());
+    return new SegmentView(log, files, Optional.empty());
   }
 
   private static TimelineFile timelineFile(BlockIndexFile file) {
-    return new TimelineFile(IndexFiles.timelinePath(file.path()), file.key());
+    return new TimelineFile(IndexFiles.siblingPath(file.path(), TimelineFile.SUFFIX), file.key());
   }
 
   private Optional<BlockIndexFile> file(SegmentFile log, long fingerprint) {
@@ -133,8 +133,7 @@ final class ArchivedIndexCache {
 
   /**
    * Applies the memory budget to a segment that is not cached. Its block index stays in memory, but
-   * its timeline is kept only if it fits into the budget. Otherwise, a smaller timeline that
-   * supports only timestamp lookups is kept, if that fits. A dropped timeline cannot be loaded
+   * its timeline is kept only if it fits into the budget. A dropped timeline cannot be loaded
    * later, because it has no file.
    */
   SegmentView applyMemoryBudget(SegmentView view) {
@@ -146,16 +145,18 @@ final class ArchivedIndexCache {
     SegmentIndex index = view.index();
     Files.createDirectories(file.path().toAbsolutePath().getParent());
     BlocksSummary blocks = BlocksSummary.of(index.blocks().load(), file.write(index));
-    if (view.timeline().isEmpty()) {
-      IndexFiles files = IndexFiles.withBlocks(view.file(), index, blocks, file, options.memory());
-      return view(view.file(), files, Optional.empty());
-    }
-    SegmentTimeline timeline = view.timeline().get();
-    timelineFile(file).write(index, blocks, timeline, index.baseOffset());
-    IndexFiles files =
-        IndexFiles.withBlocks(view.file(), index, blocks, file, options.memory())
-            .withTimeline(timeline.sizeInBytes(), timeline.lookupSizeInBytes());
-    boolean fitsInBudget = tryReserveAtOpen(timeline.sizeInBytes());
-    return view(view.file(), files, fitsInBudget ? view.timeline() : Optional.empty());
+    SegmentTimeline timeline = view.slot().timeline();
+    Optional<TimelineFile.Summary> written =
+        timeline == null
+            ? Optional.empty()
+            : Optional.of(
+                timelineFile(file)
+                    .write(index, blocks, timeline, index.baseOffset(), AtomicFile.Sync.DURABLE));
+    IndexFiles files = new IndexFiles(view.file(), index, blocks, file, written, options.memory());
+    return new SegmentView(
+        view.file(),
+        files,
+        view.timeline()
+            .filter(t -> options.memory().timelines().tryReserveAtOpen(t.sizeInBytes())));
   }
 }

@@ -3,7 +3,6 @@ package io.whence.log.archive;
 import io.whence.log.AbortedTransactions;
 import io.whence.log.DeletionTracker;
 import io.whence.log.LogSnapshot;
-import io.whence.log.LogStartTrim;
 import io.whence.log.SegmentView;
 import io.whence.log.file.Damage;
 import io.whence.log.file.Disk;
@@ -128,7 +127,8 @@ public final class ArchivedLog {
             file,
             baseOffset,
             inRecovery ? SegmentScanner.OnFault.STOP : SegmentScanner.OnFault.SKIP,
-            nextBase);
+            nextBase,
+            options.memory().timelines().maxTimelineBytesAtOpen());
     long previousEnd = segments.isEmpty() ? baseOffset : lastIndex().nextOffset();
     SegmentView view = new SegmentView(file, result.index(), compactedTimeline(result));
     segments.add(view);
@@ -259,7 +259,7 @@ public final class ArchivedLog {
     List<Damage> allDamages = new ArrayList<>(damages);
     allDamages.addAll(truncations);
     missingStart.ifPresent(missingRange -> allDamages.add(0, missingRange));
-    LogStartTrim.apply(segments, logStartOffset);
+
     var log = new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, allDamages);
     return new DeletionTracker().annotate(log).withCommittedTimelines(options.memory().timelines());
   }

@@ -23,10 +23,15 @@ final class ArchivedScan {
    * Scans a segment from start to end.
    *
    * @param nextSegment the base offset of the next segment, if any
+   * @param maxTimelineBytes the result has no timeline if that would be larger
    * @throws IOException if the file exceeds the maximum segment size
    */
   static SegmentScanner.Result of(
-      SegmentFile file, long baseOffset, SegmentScanner.OnFault onFault, OptionalLong nextSegment)
+      SegmentFile file,
+      long baseOffset,
+      SegmentScanner.OnFault onFault,
+      OptionalLong nextSegment,
+      long maxTimelineBytes)
       throws IOException {
     try {
       long size = file.size();
@@ -34,6 +39,7 @@ final class ArchivedScan {
         throw new IOException(file.path() + ": expected at most 2^31-1 bytes, found " + size);
       }
       SegmentIndexBuilder builder = new SegmentIndexBuilder(baseOffset, INDEX_INTERVAL_BYTES);
+      builder.limitTimeline(maxTimelineBytes);
       return new SegmentScanner(file, size, builder, onFault, nextSegment)
           .scan(/* skipOlderFormats= */ true);
     } finally {
@@ -50,7 +56,7 @@ final class ArchivedScan {
             .orElseThrow();
     SegmentFile file = new SegmentFile(swap, false);
     try {
-      return of(file, baseOffset, SegmentScanner.OnFault.STOP, OptionalLong.empty())
+      return of(file, baseOffset, SegmentScanner.OnFault.STOP, OptionalLong.empty(), 0)
           .index()
           .nextOffset();
     } catch (IOException e) {

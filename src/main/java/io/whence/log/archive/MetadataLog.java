@@ -105,7 +105,7 @@ public final class MetadataLog {
     SegmentFile file = new SegmentFile(path, false);
     try {
       SegmentScanner.Result scan =
-          ArchivedScan.of(file, baseOffset, SegmentScanner.OnFault.STOP, OptionalLong.empty());
+          ArchivedScan.of(file, baseOffset, SegmentScanner.OnFault.STOP, OptionalLong.empty(), 0);
       scan.tail().ifPresent(tail -> warnings.add(warning(tail.toString())));
       SegmentView view = new SegmentView(file, scan.index(), Optional.empty());
       LogSnapshot log =

@@ -29,6 +29,12 @@ public final class AtomicFile {
     NONE
   }
 
+  /** Writes a file's contents to an empty file, and returns a result for the caller. */
+  @FunctionalInterface
+  public interface Content<T> {
+    T writeTo(FileChannel file) throws IOException;
+  }
+
   public AtomicFile(Path path) {
     this.path = path;
     temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
@@ -62,8 +68,22 @@ public final class AtomicFile {
   }
 
   public void write(byte[] content, Sync sync) throws IOException {
+    var unused =
+        write(
+            file -> {
+              ByteBuffer bytes = ByteBuffer.wrap(content);
+              while (bytes.hasRemaining()) {
+                file.write(bytes);
+              }
+              return bytes;
+            },
+            sync);
+  }
+
+  public <T> T write(Content<T> content, Sync sync) throws IOException {
+    T result;
     try {
-      writeTemporary(content, sync);
+      result = writeTemporary(content, sync);
     } catch (IOException e) {
       discardTemporary(e);
       throw e;
@@ -73,22 +93,21 @@ public final class AtomicFile {
     if (sync == Sync.DURABLE) {
       forceDirectory(directory());
     }
+    return result;
   }
 
-  private void writeTemporary(byte[] content, Sync sync) throws IOException {
+  private <T> T writeTemporary(Content<T> content, Sync sync) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
             temporary,
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      ByteBuffer bytes = ByteBuffer.wrap(content);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
+      T result = content.writeTo(channel);
       if (sync == Sync.DURABLE) {
         channel.force(true);
       }
+      return result;
     }
   }
 

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * The I/O operations on .log files. Tests substitute an implementation to inject failures and count
- * reads. Thread-safe.
+ * The I/O operations on .log files, and the reads of timeline pages. Tests substitute an
+ * implementation to inject failures and count reads. Thread-safe.
  */
 public interface Disk {
   Disk REAL = new Disk() {};

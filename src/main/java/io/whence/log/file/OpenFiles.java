@@ -7,10 +7,10 @@ import java.lang.management.ManagementFactory;
 import java.util.LinkedHashSet;
 
 /**
- * Limits the number of open .log files, so that the file descriptor limit does not cap the number
- * of segments. Evicts with the clock (second chance) algorithm; a closed file reopens on demand.
- * Thread-safe. To avoid deadlock, do not call this class while holding a {@link SegmentFile}'s
- * lock.
+ * Limits the number of open segment files, so that the file descriptor limit does not cap the
+ * number of segments. Evicts with the clock (second chance) algorithm; a closed file reopens on
+ * demand. Thread-safe. To avoid deadlock, do not call this class while holding a {@link
+ * SegmentFile}'s lock.
  */
 final class OpenFiles {
   private static final int MIN_LIMIT = 64;

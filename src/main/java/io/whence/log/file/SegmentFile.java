@@ -17,9 +17,9 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The .log file of a segment. Opens on first use and again after {@link #close}. It stays open
- * between uses, so that readers of older snapshots can finish after the segment is deleted.
- * Thread-safe, but only the partition's single writer may write.
+ * A file of a segment, usually its .log file. Opens on first use and again after {@link #close}. It
+ * stays open between uses, so that readers of older snapshots can finish after the segment is
+ * deleted. Thread-safe, but only the partition's single writer may write.
  *
  * <p>Invariant: after a failed fsync, no fsync succeeds until the file is truncated. The operating
  * system reports a lost write only once, so a later successful fsync would not mean that the data
@@ -96,6 +96,11 @@ public final class SegmentFile {
     synchronized (lock) {
       return path;
     }
+  }
+
+  /** Returns another, read-only file on the same disk, whose corruption is not reported. */
+  public SegmentFile sibling(Path otherPath) {
+    return new SegmentFile(otherPath, false, disk, openFiles, LogEvents.NOOP);
   }
 
   public long size() {

@@ -10,7 +10,6 @@ import io.whence.log.index.SegmentIndex;
 import io.whence.log.segment.LoadedSegment;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
-import io.whence.log.segment.PartitionFiles;
 import io.whence.model.OffsetRange;
 import io.whence.record.BatchFault;
 import io.whence.record.BatchFormat;
@@ -43,10 +42,7 @@ import java.util.zip.CRC32C;
 public final class BackfillLog {
   private static final String DIRECTORY = "backfill";
   private static final List<String> SUFFIXES =
-      Stream.concat(
-              Stream.of(SegmentNames.LOG, SegmentNames.COMMITTED),
-              LogSegment.INDEX_SUFFIXES.stream())
-          .toList();
+      Stream.concat(Stream.of(SegmentNames.LOG), LogSegment.INDEX_SUFFIXES.stream()).toList();
 
   private final FollowedLog stagingLog;
   private final long endOffset;
@@ -249,7 +245,7 @@ public final class BackfillLog {
             SegmentNames.baseOffset(String.valueOf(file.getFileName()), SegmentNames.LOG)
                 .orElse(endOffset);
         if (base < endOffset) {
-          PartitionFiles.deleteIndexes(replica.directory(), base);
+          LogSegment.deleteIndexes(replica.directory(), base);
           Files.delete(file);
         }
       }
@@ -270,8 +266,7 @@ public final class BackfillLog {
     }
     Path path = SegmentNames.path(replica.directory(), base, SegmentNames.LOG);
     LoadedSegment loaded =
-        LoadedSegment.load(
-            path, base, nextBase, new LoadedSegment.StoredOffsets(Long.MAX_VALUE, base), replica);
+        LoadedSegment.load(path, base, nextBase, LoadedSegment.Recovery.OF_REPLICA, replica);
     LogSegment segment = loaded.segment();
     if (!loaded.damages().isEmpty() || segment.sizeBytes() != index.sizeBytes()) {
       throw new IOException(path + " changed after it was written");

@@ -33,9 +33,10 @@ import java.util.function.UnaryOperator;
  * #interrupt} and then acquires {@code rewriteLock}.
  */
 final class FollowedCompactor {
-  /** Held while files are swapped or truncated; taken before the log's lock. */
+  // See ReplicaLocks.
   private final Object rewriteLock;
 
+  private final Object indexFilesLock;
   private final Object lock;
 
   @GuardedBy("rewriteLock")
@@ -60,13 +61,13 @@ final class FollowedCompactor {
   }
 
   FollowedCompactor(
-      Object rewriteLock,
-      Object lock,
+      ReplicaLocks locks,
       LogContext context,
       WritableContentsSupplier contents,
       Supplier<LogSnapshot> publisher) {
-    this.rewriteLock = rewriteLock;
-    this.lock = lock;
+    this.rewriteLock = locks.rewrite();
+    this.indexFilesLock = locks.indexFiles();
+    this.lock = locks.contents();
     this.cleaner = new SegmentCleaner(context);
     this.context = context;
     this.contents = contents;
@@ -238,8 +239,10 @@ final class FollowedCompactor {
           var unused = publisher.get();
         };
 
-    synchronized (lock) {
-      return cleaner.swap(pass.contents().segments(), group, cleaned, install, () -> {});
+    synchronized (indexFilesLock) {
+      synchronized (lock) {
+        return cleaner.swap(pass.contents().segments(), group, cleaned, install, () -> {});
+      }
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.whence.log.follower;
 
 import io.whence.log.AbortedTransactions;
-import io.whence.log.CommittedFile;
+import io.whence.log.CommittedViews;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
 import io.whence.log.TransactionTracker;
@@ -12,6 +12,7 @@ import io.whence.log.file.SegmentNames;
 import io.whence.log.follower.FollowedState.CorruptRange;
 import io.whence.log.index.KafkaIndexFiles;
 import io.whence.log.index.TimelineSlot;
+import io.whence.log.index.TransactionEvent;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.model.OffsetRange;
@@ -29,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The segments and transaction state of an open {@link FollowedLog}, the local replica of a Kafka
  * partition. State that cannot be derived from the segments is stored in the <i>state file</i>; see
- * {@link FollowedState}. A {@link CommittedFile} stores the {@linkplain
- * io.whence.timeline.SegmentTimeline timeline} that READ_COMMITTED lookups use.
+ * {@link FollowedState}.
  *
  * <p>Replication can start in the middle of a transaction. READ_COMMITTED readers therefore see no
  * replicated records until the leader reports that every transaction that began before the first
@@ -85,7 +85,7 @@ final class FollowedContents {
         new TransactionTracker(
             Map.of(), segments.corruptRanges().stream().map(CorruptRange::damage).toList());
     for (LogSegment segment : segments.all()) {
-      segment.view().index().readTransactions().forEach(transactions::add);
+      transactions.addSegment(segment.view().index());
     }
     transactions.addUnknownOutcomes(unknownOutcomes);
     this.epochs = readEpochs();
@@ -256,7 +256,6 @@ final class FollowedContents {
     }
     for (LogSegment segment : removedSegments) {
       try {
-        CommittedFile.delete(context.directory(), segment.baseOffset());
         context.deleteLater(segment);
       } catch (IOException e) {
         // Recovery deletes the segment later, because it is below the log start.
@@ -327,14 +326,7 @@ final class FollowedContents {
    * that differs from its READ_UNCOMMITTED view.
    */
   void replace(List<LogSegment> old, LogSegment replacement, Optional<SegmentView> committedView) {
-    for (LogSegment segment : old) {
-      try {
-        CommittedFile.delete(context.directory(), segment.baseOffset());
-      } catch (IOException e) {
-        // The stale file does not match the new segment and is ignored.
-        context.warn("could not delete a timeline: " + e);
-      }
-    }
+
     segments.replace(old, replacement);
     if (replacement.baseOffset() > old.get(0).baseOffset()) {
       transactions.forgetAbortedBelow(replacement.baseOffset());
@@ -343,12 +335,15 @@ final class FollowedContents {
         old.stream().map(LogSegment::baseOffset).toList(), replacement.view(), committedView);
   }
 
-  /** Called when the index of a sealed segment has been written to disk. */
-  void onIndexWritten(LogSegment segment) {
-    LogSnapshot log = lastSnapshot;
-    if (log != null) {
-      committedTimelines.onIndexWritten(log, segment.view());
-    }
+  /**
+   * Called when the indexes of a sealed segment have been stored.
+   *
+   * @param events the segment's transaction events, which its index no longer holds
+   */
+  void onStored(LogSegment segment, List<TransactionEvent> events) {
+    transactions.onStored(segment.view().index(), events);
+    committedTimelines.onStored(
+        new CommittedViews(transactions.transactions(), segments.logStartOffset()), segment.view());
   }
 
   /** Evicts both timelines of a stored segment. */
@@ -357,7 +352,7 @@ final class FollowedContents {
       segment.view().slot().evict();
       committedTimelines
           .slot(segment.baseOffset())
-          .filter(slot -> slot.committedFile() != null)
+          .filter(slot -> slot.stored() != null)
           .ifPresent(TimelineSlot::evict);
     }
   }

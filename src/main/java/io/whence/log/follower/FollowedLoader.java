@@ -152,7 +152,7 @@ final class FollowedLoader {
     for (Map.Entry<Long, Path> log : new TreeMap<>(logs).entrySet()) {
       if (splitter.isOversized(log.getKey(), log.getValue())) {
         // Frees the space that the split needs, even on a full disk.
-        PartitionFiles.deleteIndexes(context.directory(), log.getKey());
+        LogSegment.deleteIndexes(context.directory(), log.getKey());
         if (log.getKey() < state.logStartOffset()) {
           // A transaction may have begun in a part that is about to be deleted.
           state = state.withEarlierTransactionsUnresolved(state.logStartOffset());
@@ -173,7 +173,7 @@ final class FollowedLoader {
 
   private void drop(long baseOffset, Path path) throws IOException {
     context.warn("deleting a segment to refetch it: " + path);
-    PartitionFiles.deleteIndexes(context.directory(), baseOffset);
+    LogSegment.deleteIndexes(context.directory(), baseOffset);
     Files.delete(path);
   }
 
@@ -226,10 +226,9 @@ final class FollowedLoader {
   }
 
   private LoadedSegment read(Path path, long baseOffset, long endOffset) throws IOException {
-    // Treat all offsets as flushed: a segment is fsynced before its indexes are written.
-    LoadedSegment.StoredOffsets stored =
-        new LoadedSegment.StoredOffsets(Long.MAX_VALUE, state.logStartOffset());
-    return LoadedSegment.load(path, baseOffset, endOffset, stored, context);
+
+    return LoadedSegment.load(
+        path, baseOffset, endOffset, LoadedSegment.Recovery.OF_REPLICA, context);
   }
 
   private void truncateAtCorruption(LoadedSegment loaded, Path path, long baseOffset)
@@ -240,7 +239,7 @@ final class FollowedLoader {
             : loaded.damages().get(0);
     context.warn("truncating corrupt data to refetch it: " + corruption);
     // Delete the indexes first: stale ones could appear to match the refetched data.
-    PartitionFiles.deleteIndexes(context.directory(), baseOffset);
+    LogSegment.deleteIndexes(context.directory(), baseOffset);
     SegmentFile file = context.writableFile(path);
     file.truncateAndForce(corruption.position());
     file.close();

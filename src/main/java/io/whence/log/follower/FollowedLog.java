@@ -42,8 +42,7 @@ public final class FollowedLog {
   private final LogContext context;
   private final LogWatchers watchers = new LogWatchers();
 
-  /** Held while files are truncated or swapped; always taken before {@code lock}. */
-  private final Object rewriteLock = new Object();
+  private final ReplicaLocks locks = new ReplicaLocks(new Object(), new Object(), lock);
 
   private final FollowedCompactor compactor;
   private final ReplicaMaintenance maintenance;
@@ -82,11 +81,9 @@ public final class FollowedLog {
     // segment would restart the log at a higher offset.
     this.startOffset = Math.min(startOffset, contents.segments().logStartOffset());
     this.snapshot = contents.snapshot();
-    this.compactor =
-        new FollowedCompactor(rewriteLock, lock, context, this::writableContents, this::publish);
+    this.compactor = new FollowedCompactor(locks, context, this::writableContents, this::publish);
     this.maintenance =
-        new ReplicaMaintenance(
-            rewriteLock, lock, context, compactor, this::usableContents, this::publish);
+        new ReplicaMaintenance(locks, context, compactor, this::usableContents, this::publish);
   }
 
   /**
@@ -190,13 +187,13 @@ public final class FollowedLog {
    */
   public void restartAt(long offset) throws IOException {
     requireNotNegative(offset);
-    compactor.interrupt();
-    synchronized (rewriteLock) {
-      synchronized (lock) {
-        writableContents();
-        restart(offset);
-      }
-    }
+    changeFiles(
+        () -> {
+          synchronized (lock) {
+            writableContents();
+            restart(offset);
+          }
+        });
   }
 
   private static void requireNotNegative(long offset) {
@@ -263,20 +260,36 @@ public final class FollowedLog {
    */
   public void truncateTo(long offset) throws IOException {
     requireNotNegative(offset);
-    compactor.interrupt();
-    synchronized (rewriteLock) {
-      synchronized (lock) {
-        writableContents();
-        if (offset <= contents.segments().logStartOffset()) {
-          restart(offset);
-        } else if (offset < contents.position().nextOffset()) {
-          needsReload = true;
-          contents.truncateFiles(offset);
-          reload();
-        }
+    changeFiles(() -> truncate(offset));
+    context.environment().memory().sealer().enforceLimit(); // A sealed segment may be active again.
+  }
+
+  private void truncate(long offset) throws IOException {
+    synchronized (lock) {
+      writableContents();
+      if (offset <= contents.segments().logStartOffset()) {
+        restart(offset);
+      } else if (offset < contents.position().nextOffset()) {
+        needsReload = true;
+        contents.truncateFiles(offset);
+        reload();
       }
     }
-    context.environment().memory().sealer().enforceLimit(); // A sealed segment may be active again.
+  }
+
+  @FunctionalInterface
+  private interface FileChange {
+    void run() throws IOException;
+  }
+
+  /** Cancels a running merge or compaction, and runs a change while no other work writes files. */
+  private void changeFiles(FileChange change) throws IOException {
+    compactor.interrupt();
+    synchronized (locks.rewrite()) {
+      synchronized (locks.indexFiles()) {
+        change.run();
+      }
+    }
   }
 
   /**
@@ -325,28 +338,34 @@ public final class FollowedLog {
   public boolean prepend(BackfillLog backfill) throws IOException {
     backfill.close();
     compactor.interrupt();
-    synchronized (rewriteLock) {
+    synchronized (locks.rewrite()) {
       if (!directlyFollows(backfill)) {
         return false;
       }
       BackfillLog.Prefix prefix = backfill.moveInto(context);
-      storeCommittedTimeline();
-      synchronized (lock) {
-        if (!directlyFollows(backfill)) {
+      synchronized (locks.indexFiles()) {
+        storeCommittedTimeline();
+        if (!install(backfill, prefix)) {
           return false;
         }
-        Optional<FollowedContents> merged = contents.prepend(prefix);
-        if (merged.isEmpty()) {
-          return false;
-        }
+      }
+    }
+    watchers.notifyAllListeners();
+    return true;
+  }
+
+  private boolean install(BackfillLog backfill, BackfillLog.Prefix prefix) throws IOException {
+    synchronized (lock) {
+      Optional<FollowedContents> merged =
+          directlyFollows(backfill) ? contents.prepend(prefix) : Optional.empty();
+      if (merged.isPresent()) {
         contents = merged.get();
         maintenance.onPrepended();
         startOffset = Math.min(startOffset, backfill.startOffset());
         publish();
       }
+      return merged.isPresent();
     }
-    watchers.notifyAllListeners();
-    return true;
   }
 
   /**
@@ -417,20 +436,6 @@ public final class FollowedLog {
   }
 
   /**
-   * Removes the records below the log start offset from the first segment's timeline. Call this
-   * after loading a timeline.
-   */
-  public void trimLoadedTimeline() {
-    synchronized (lock) {
-      // Publishing trims the READ_COMMITTED timeline.
-      if (usableContents().isPresent()
-          && (contents.segments().trimToLogStart() || snapshot.hasTransactions())) {
-        publish();
-      }
-    }
-  }
-
-  /**
    * Removes records that the leader has compacted, keeping transaction markers. Appends continue
    * and existing snapshots are unaffected.
    *
@@ -443,7 +448,7 @@ public final class FollowedLog {
    * @throws WhenceException if the log is unreadable, or closed (see {@link #append})
    */
   public OptionalLong removeCompactedRecords(LeaderRecords leader) throws IOException {
-    maintenance.setCompacting(true);
+    maintenance.beginCompaction();
     try {
       synchronized (lock) {
         writableContents().roll();
@@ -457,7 +462,7 @@ public final class FollowedLog {
             context.environment().memory().sealer().enforceLimit();
           });
     } finally {
-      maintenance.setCompacting(false);
+      maintenance.endCompaction();
       publishIfUsable();
     }
   }
@@ -484,7 +489,7 @@ public final class FollowedLog {
 
   /** Flushes and closes the log; idempotent. Data that fails to flush is refetched at startup. */
   public void close() throws IOException {
-    close(0);
+    changeFiles(() -> close(0));
   }
 
   /**
@@ -492,40 +497,37 @@ public final class FollowedLog {
    * than the fsyncs of a checkpoint, for which a shutdown with thousands of logs has no time.
    */
   public void closeAtShutdown() throws IOException {
-    close(MAX_RESCAN_BYTES);
+    changeFiles(() -> close(MAX_RESCAN_BYTES));
   }
 
   private void close(int maxRescanBytes) throws IOException {
-    compactor.interrupt();
-    synchronized (rewriteLock) {
-      synchronized (lock) {
-        if (closeReason != null) {
-          return;
+    synchronized (lock) {
+      if (closeReason != null) {
+        return;
+      }
+      closeReason = ErrorReason.DRAINING;
+      maintenance.close();
+      try {
+        if (!needsReload) {
+          contents.seal(maxRescanBytes);
         }
-        closeReason = ErrorReason.DRAINING;
-        maintenance.close();
-        try {
-          if (!needsReload) {
-            contents.seal(maxRescanBytes);
-          }
-        } finally {
-          contents.segments().closePermanently();
-        }
+      } finally {
+        contents.segments().closePermanently();
       }
     }
   }
 
   /** Closes the log without flushing, before its files are deleted. */
   public void abandon() throws IOException {
-    compactor.interrupt();
     try {
-      synchronized (rewriteLock) {
-        synchronized (lock) {
-          closeReason = ErrorReason.STALE_TOPIC;
-          maintenance.close();
-          contents.segments().closePermanently();
-        }
-      }
+      changeFiles(
+          () -> {
+            synchronized (lock) {
+              closeReason = ErrorReason.STALE_TOPIC;
+              maintenance.close();
+              contents.segments().closePermanently();
+            }
+          });
     } finally {
       watchers.notifyAllListeners();
     }

@@ -3,7 +3,6 @@ package io.whence.log.follower;
 import io.whence.log.AbortedTransactions;
 import io.whence.log.LogExtent;
 import io.whence.log.LogSnapshot;
-import io.whence.log.LogStartTrim;
 import io.whence.log.TimelineSearch;
 import io.whence.log.UnreplicatedPrefix;
 import io.whence.log.file.AtomicFile;
@@ -15,7 +14,6 @@ import io.whence.log.index.BatchStats;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.LogSegments;
-import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: the log end offset is the end of the last segment or, if corrupt ranges come
  * directly after that segment, the end of those ranges. Not thread-safe; callers hold the log's
  * lock.
- *
- * <p>A <i>timeline</i> is a segment's exact timestamp-to-offset index.
  */
 final class FollowedSegments extends LogSegments {
   private final LogContext context;
@@ -59,7 +55,6 @@ final class FollowedSegments extends LogSegments {
     this.context = context;
     this.corruptRanges = new ArrayList<>(corruptRanges);
     this.endOffset = computeLogEndOffset(active().nextOffset(), corruptRanges);
-    trimToLogStart();
   }
 
   /**
@@ -164,39 +159,12 @@ final class FollowedSegments extends LogSegments {
   }
 
   @Override
-  public void replace(List<LogSegment> oldSegments, LogSegment replacement) {
-    super.replace(oldSegments, replacement);
-    trimToLogStart();
-  }
-
-  @Override
   public List<LogSegment> raiseLogStartOffset(long newLogStartOffset) {
     List<LogSegment> removedSegments = super.raiseLogStartOffset(newLogStartOffset);
     corruptRanges.removeIf(corrupt -> corrupt.damage().range().endOffset() <= newLogStartOffset);
     cachedDamages = Optional.empty();
-    trimToLogStart();
-    return removedSegments;
-  }
 
-  /**
-   * Removes the records below the log start offset from the first segment's timeline, if that
-   * timeline is in memory. Returns whether the timeline changed.
-   */
-  boolean trimToLogStart() {
-    LogSegment first = segments.get(0);
-    // A timeline is untrimmable if an earlier attempt at this offset failed because of corruption.
-    if (logStartOffset <= first.baseOffset() || first.view().slot().isUntrimmable(logStartOffset)) {
-      return false;
-    }
-    Optional<SegmentTimeline> untrimmed = first.view().timeline();
-    Optional<SegmentTimeline> trimmed =
-        LogStartTrim.of(first.view(), logStartOffset, Long.MAX_VALUE);
-    if (trimmed.isEmpty() || trimmed.equals(untrimmed)) {
-      return false;
-    }
-    first.setTimeline(trimmed.get(), logStartOffset);
-    invalidateSealedTable();
-    return true;
+    return removedSegments;
   }
 
   /**

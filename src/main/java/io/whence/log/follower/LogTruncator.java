@@ -1,6 +1,5 @@
 package io.whence.log.follower;
 
-import io.whence.log.CommittedFile;
 import io.whence.log.SegmentView;
 import io.whence.log.file.AtomicFile;
 import io.whence.log.file.CorruptFileException;
@@ -49,8 +48,7 @@ final class LogTruncator {
       if (segment.nextOffset() <= endOffset && segment.baseOffset() < endOffset) {
         return;
       }
-      // The segment's READ_COMMITTED timestamp index is invalid after the truncation.
-      CommittedFile.delete(context.directory(), segment.baseOffset());
+
       int position = segment.baseOffset() < endOffset ? positionOf(segment, endOffset) : 0;
       if (position > 0) {
         truncateSegment(segment, position);

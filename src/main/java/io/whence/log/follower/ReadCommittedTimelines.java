@@ -1,6 +1,6 @@
 package io.whence.log.follower;
 
-import io.whence.log.CommittedFile;
+import io.whence.log.CommittedViews;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentTable;
 import io.whence.log.SegmentView;
@@ -15,7 +15,6 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.SegmentTimelineBuilder;
-import io.whence.timeline.TimelineHit;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -57,11 +56,12 @@ final class ReadCommittedTimelines {
   /** The timeline under construction for a segment that is only partly stable. */
   private static final class GrowingSegment {
     private final long baseOffset;
-    private SegmentTimelineBuilder timeline = new SegmentTimelineBuilder();
+    private final SegmentTimelineBuilder timeline;
     private TimestampHealth timestampHealth = TimestampHealth.NONE;
 
     GrowingSegment(long baseOffset) {
       this.baseOffset = baseOffset;
+      this.timeline = new SegmentTimelineBuilder();
     }
 
     GrowingSegment(SegmentIndex index, SegmentTimeline unfiltered) {
@@ -119,7 +119,7 @@ final class ReadCommittedTimelines {
    */
   @Nullable TimelineSearch advance(LogSnapshot log) {
     try {
-      trimToLogStart(log);
+      forgetDeletedSegments(log);
       indexStableRecords(log);
       return createSearch(log);
     } catch (WhenceException e) {
@@ -190,20 +190,12 @@ final class ReadCommittedTimelines {
     }
   }
 
-  /**
-   * Called when a segment's block index (its sparse index of file positions) has been written to
-   * disk. Switches the segment's READ_COMMITTED view to that index, and writes the READ_COMMITTED
-   * timeline to disk.
-   */
-  void onIndexWritten(LogSnapshot log, SegmentView uncommittedView) {
+  /** Stores the committed view of a segment whose other indexes have just been stored. */
+  void onStored(CommittedViews files, SegmentView uncommittedView) {
     long base = uncommittedView.index().baseOffset();
-    SegmentView previousView = viewsWithAborts.get(base);
-    if (previousView != null && !previousView.isStored()) {
-      SegmentIndex index =
-          uncommittedView.index().withTimestamps(previousView.index().timestamps());
-      SegmentView committedView =
-          new SegmentView(uncommittedView.file(), index, previousView.timeline());
-      putView(base, store(log, committedView));
+    SegmentView committedView = viewsWithAborts.get(base);
+    if (committedView != null && !committedView.isStored()) {
+      putView(base, store(files, uncommittedView, committedView));
     }
   }
 
@@ -246,12 +238,8 @@ final class ReadCommittedTimelines {
     if (!log.mayHaveUncommittedRecords(index) || viewsWithAborts.containsKey(index.baseOffset())) {
       return true;
     }
-    Optional<SegmentView> stored = CommittedFile.open(log, view, memory.timelines());
-    if (stored.isPresent()) {
-      putView(index.baseOffset(), stored.get());
-      // The log start may have advanced since the timeline was stored.
-      trimToLogStart(log, index.baseOffset());
-    }
+    Optional<SegmentView> stored = CommittedViews.of(log).open(view);
+    stored.ifPresent(committedView -> putView(index.baseOffset(), committedView));
     return stored.isPresent();
   }
 
@@ -305,15 +293,17 @@ final class ReadCommittedTimelines {
       growingSegment = null;
       if (log.mayHaveUncommittedRecords(index)) {
         SegmentView committedView = withPackedTimeline(segment.view(view));
-        putView(index.baseOffset(), view.isStored() ? store(log, committedView) : committedView);
+        putView(
+            index.baseOffset(),
+            view.isStored() ? store(CommittedViews.of(log), view, committedView) : committedView);
       }
     }
     builtEndOffset = Math.max(builtEndOffset, index.nextOffset());
   }
 
-  private SegmentView store(LogSnapshot log, SegmentView committedView) {
+  private SegmentView store(CommittedViews files, SegmentView view, SegmentView committedView) {
     memory.sealer().onStored(committedView.slot().sizeInBytes());
-    return CommittedFile.write(log, committedView);
+    return files.store(view, committedView);
   }
 
   private static SegmentView withPackedTimeline(SegmentView view) {
@@ -363,58 +353,11 @@ final class ReadCommittedTimelines {
         : viewsWithAborts.getOrDefault(view.index().baseOffset(), view);
   }
 
-  /** Trims the first segment's timeline to the log start. */
-  private void trimToLogStart(LogSnapshot log) {
-    long start = log.firstOffset();
+  private void forgetDeletedSegments(LogSnapshot log) {
     long firstBaseOffset = log.segment(0).index().baseOffset();
     viewsWithAborts.headMap(firstBaseOffset).clear();
     if (growingSegment != null && growingSegment.baseOffset < firstBaseOffset) {
       growingSegment = null;
     }
-    for (SegmentView view : log.views()) {
-      if (view.index().nextOffset() > start) {
-        trimToLogStart(log, view.index().baseOffset());
-        return;
-      }
-    }
-  }
-
-  private void trimToLogStart(LogSnapshot log, long baseOffset) {
-    SegmentView committedView = viewsWithAborts.get(baseOffset);
-    if (committedView != null) {
-      // Older snapshots keep the untrimmed view.
-      committedView
-          .timeline()
-          .flatMap(timeline -> trim(log, timeline))
-          .map(
-              trimmed ->
-                  new SegmentView(
-                      committedView.file(),
-                      committedView.index(),
-                      new TimelineSlot(
-                          Optional.of(trimmed.packed()), committedView.slot().committedFile())))
-          .ifPresent(view -> putView(baseOffset, view));
-    }
-    GrowingSegment segment = growingSegment;
-    if (segment != null && segment.baseOffset == baseOffset) {
-      trim(log, segment.timeline.build())
-          .ifPresent(trimmed -> segment.timeline = new SegmentTimelineBuilder(trimmed));
-      builtEndOffset = Math.max(builtEndOffset, log.firstOffset());
-    }
-  }
-
-  /** Returns the trimmed timeline, or empty if it has no records below the log start. */
-  private static Optional<SegmentTimeline> trim(LogSnapshot log, SegmentTimeline timeline) {
-    long start = log.firstOffset();
-    TimelineHit first = new TimelineHit();
-    if (!timeline.first(first) || first.offset() >= start) {
-      return Optional.empty();
-    }
-    // A timeline may omit records that could not be a lookup result until the earlier records were
-    // deleted. Reread the log up to the offset from which the timeline is still correct.
-    long exactFromOffset = timeline.firstExactOffset(start);
-    SegmentTimeline rereadRecords =
-        TimelineScan.of(log, IsolationLevel.READ_COMMITTED, start, exactFromOffset).timeline();
-    return Optional.of(timeline.startingAt(start, exactFromOffset, rereadRecords));
   }
 }

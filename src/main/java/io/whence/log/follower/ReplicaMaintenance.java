@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 /**
  * Does a replica's slow file work: it seals rolled segments, checkpoints the active one, merges
  * small ones and removes deleted records from the first one. The {@link SegmentSealer} decides
- * when. Appends wait only while a result is installed. Thread-safe.
+ * when. Sealing can run during a merge, and appends wait only while a result is installed.
+ * Thread-safe.
  */
 final class ReplicaMaintenance {
   /** The bytes after the last checkpoints of all logs together, which a restart has to scan. */
@@ -31,8 +32,7 @@ final class ReplicaMaintenance {
   private static final int MIN_CHECKPOINT_BYTES = 64 << 10;
   private static final long REWRITE_RETRY_MS = 60_000;
 
-  /** Excludes truncation, compaction swaps and closing; taken before {@code lock}. */
-  private final Object rewriteLock;
+  private final ReplicaLocks locks;
 
   private final Object lock;
   private final LogContext context;
@@ -62,14 +62,13 @@ final class ReplicaMaintenance {
   private volatile long nextRewriteMs = Long.MIN_VALUE;
 
   ReplicaMaintenance(
-      Object rewriteLock,
-      Object lock,
+      ReplicaLocks locks,
       LogContext context,
       FollowedCompactor compactor,
       Supplier<Optional<FollowedContents>> usableContents,
       Supplier<LogSnapshot> publisher) {
-    this.rewriteLock = rewriteLock;
-    this.lock = lock;
+    this.locks = locks;
+    this.lock = locks.contents();
     this.context = context;
     this.compactor = compactor;
     this.memory = context.environment().memory();
@@ -107,8 +106,15 @@ final class ReplicaMaintenance {
     memory.sealer().schedule();
   }
 
-  void setCompacting(boolean isCompacting) {
-    compacting = isCompacting;
+  /** Waits for a running trim or merge, and lets no other start until {@link #endCompaction}. */
+  void beginCompaction() {
+    synchronized (locks.rewrite()) {
+      compacting = true;
+    }
+  }
+
+  void endCompaction() {
+    compacting = false;
   }
 
   void close() {
@@ -140,23 +146,27 @@ final class ReplicaMaintenance {
   }
 
   private void maintain(SegmentSealer.Step step) throws IOException {
-    synchronized (rewriteLock) {
+    if (step == SegmentSealer.Step.ROUTINE) {
+      rewriteSegments();
+    }
+    try {
+      writeIndexes(step == SegmentSealer.Step.ROLL_AND_STORE);
+    } catch (IOException e) {
+      context.warn("could not write indexes: " + e);
+      throw e;
+    }
+  }
+
+  private void rewriteSegments() {
+    synchronized (locks.rewrite()) {
       try {
-        if (step == SegmentSealer.Step.ROUTINE) {
-          trimFirstSegment();
-          mergeSegments();
-        }
+        trimFirstSegment();
+        mergeSegments();
       } catch (IOException | WhenceException e) {
         context.warn("could not trim or merge segments, retrying later: " + e);
         checkedFirstOffset = 0;
         mayMerge = true;
         nextRewriteMs = context.nowMs() + REWRITE_RETRY_MS;
-      }
-      try {
-        writeIndexes(step == SegmentSealer.Step.ROLL_AND_STORE);
-      } catch (IOException e) {
-        context.warn("could not write indexes: " + e);
-        throw e;
       }
     }
   }
@@ -181,7 +191,7 @@ final class ReplicaMaintenance {
 
   /** Seals the rolled segments and writes a due checkpoint. The caller does not hold the lock. */
   void writeIndexes(boolean roll) throws IOException {
-    synchronized (rewriteLock) {
+    synchronized (locks.indexFiles()) {
       FollowedContents contents;
       List<LogSegment> due;
       synchronized (lock) {
@@ -222,16 +232,16 @@ final class ReplicaMaintenance {
       }
       write = segment.beginIndexWrite();
     }
-    write.run();
+    IndexWrite.Result written = write.run();
     synchronized (lock) {
       if (!segments.all().contains(segment)) {
         LogSegment.deleteIndexes(context.directory(), segment.baseOffset());
         return;
       }
-      if (segment.finishIndexWrite(write, memory)) {
+      if (segment.finishIndexWrite(written, memory)) {
         mayMerge = true;
         segments.invalidateSealedTable();
-        contents.onIndexWritten(segment);
+        contents.onStored(segment, write.view().index().transactions());
         if (!hasAppended && !memory.timelines().tryReserveAtOpen(segment.view().timelineBytes())) {
           contents.evictTimelines(segment);
         }
@@ -282,6 +292,18 @@ final class ReplicaMaintenance {
     replacement.closeForAppends();
     Optional<SegmentView> committed =
         ReadCommittedTimelines.committedViewOf(log, replacement.view(), Cancellation.NONE);
+    synchronized (locks.indexFiles()) {
+      install(contents, first, copy, replacement, committed);
+    }
+  }
+
+  private void install(
+      FollowedContents contents,
+      LogSegment first,
+      CleanedSegment copy,
+      LogSegment replacement,
+      Optional<SegmentView> committed)
+      throws IOException {
     synchronized (lock) {
       if (contents.segments().all().get(0) != first) {
         copy.discard();

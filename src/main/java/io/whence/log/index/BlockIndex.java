@@ -28,6 +28,7 @@ public final class BlockIndex implements BlockSource {
   private final BlockArrays columns;
   private final int blockCount;
   private final OpenBlock open;
+  private final AbortedSpans aborts;
 
   /** The summary of the last block. */
   record OpenBlock(
@@ -45,9 +46,23 @@ public final class BlockIndex implements BlockSource {
   }
 
   BlockIndex(BlockArrays columns, int blockCount, OpenBlock open) {
+    this(columns, blockCount, open, AbortedSpans.NONE);
+  }
+
+  private BlockIndex(BlockArrays columns, int blockCount, OpenBlock open, AbortedSpans aborts) {
     this.columns = columns;
     this.blockCount = blockCount;
     this.open = open;
+    this.aborts = aborts;
+  }
+
+  /** Attaches a stored segment's aborted transactions, so that they are cached with its blocks. */
+  BlockIndex withAborts(AbortedSpans segmentAborts) {
+    return new BlockIndex(columns, blockCount, open, segmentAborts);
+  }
+
+  AbortedSpans aborts() {
+    return aborts;
   }
 
   OpenBlock open() {
@@ -81,7 +96,7 @@ public final class BlockIndex implements BlockSource {
 
   /** Estimates the memory size. */
   long sizeInBytes() {
-    return columns.sizeInBytes();
+    return columns.sizeInBytes() + aborts.sizeInBytes();
   }
 
   public int position(int block) {

@@ -2,7 +2,6 @@ package io.whence.log.index;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +21,9 @@ public final class BlockIndexCache {
   @GuardedBy("lock")
   private long cachedBytes;
 
+  @GuardedBy("lock")
+  private long reservedBytes;
+
   /** Creates a cache. A limit of 0 disables caching. */
   public BlockIndexCache(long maxBytes) {
     if (maxBytes < 0) {
@@ -34,6 +36,18 @@ public final class BlockIndexCache {
   public long cachedBytes() {
     synchronized (lock) {
       return cachedBytes;
+    }
+  }
+
+  public long maxBytes() {
+    return maxBytes;
+  }
+
+  /** Sets the part of the limit that page directories use, and evicts indexes to free it. */
+  public void setReservedBytes(long bytes) {
+    synchronized (lock) {
+      reservedBytes = Math.min(bytes, maxBytes);
+      evictOldest();
     }
   }
 
@@ -69,16 +83,20 @@ public final class BlockIndexCache {
 
   private void put(StoredBlocks storedBlocks, BlockIndex blocks) {
     synchronized (lock) {
-      if (blocks.sizeInBytes() > maxBytes || entries.putIfAbsent(storedBlocks, blocks) != null) {
-        return;
+      if (blocks.sizeInBytes() <= maxBytes - reservedBytes
+          && entries.putIfAbsent(storedBlocks, blocks) == null) {
+        cachedBytes += blocks.sizeInBytes();
+        evictOldest();
       }
-      cachedBytes += blocks.sizeInBytes();
-      var oldest = entries.entrySet().iterator();
-      while (cachedBytes > maxBytes) {
-        Map.Entry<StoredBlocks, BlockIndex> next = oldest.next();
-        cachedBytes -= next.getValue().sizeInBytes();
-        oldest.remove();
-      }
+    }
+  }
+
+  @GuardedBy("lock")
+  private void evictOldest() {
+    var oldest = entries.values().iterator();
+    while (cachedBytes > maxBytes - reservedBytes) {
+      cachedBytes -= oldest.next().sizeInBytes();
+      oldest.remove();
     }
   }
 }

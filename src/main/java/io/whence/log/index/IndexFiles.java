@@ -13,98 +13,78 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The index files of a sealed segment. A missing or mismatched file is rebuilt from the log. The
- * rebuild fails if the log no longer has the offsets, size and timestamp statistics that were
- * recorded for the segment. Thread-safe.
- *
- * <p>The two files hold the {@linkplain BlockIndex block index} and the {@linkplain SegmentTimeline
- * timeline}. A <i>complete</i> timeline lists every record. A smaller, <i>lookup-only</i> timeline
- * may omit records that can never be the result of a timestamp lookup.
+ * The index files of a sealed segment: its {@linkplain BlockIndex block index}, its {@linkplain
+ * SegmentTimeline timeline}, and a READ_COMMITTED timeline if it has aborted records. A missing or
+ * mismatched file is rebuilt from the log. The rebuild fails if the log no longer has the offsets,
+ * size and timestamp statistics that were recorded for the segment. Thread-safe.
  */
-public final class IndexFiles extends StoredTimeline {
-
-  /**
-   * Guards the files. A thread that also needs the log's lock must acquire the log's lock first.
-   */
+public final class IndexFiles {
+  /** Taken after the log's lock, and before the monitor of a {@link StoredTimeline}. */
   private final Object lock = new Object();
 
   private final SegmentFile log;
   private final SegmentIndex summary;
   private final boolean hasTransactions;
   private final BlocksSummary blocks;
-  private final BlockIndexFile.Key key;
+  private final BlockIndexFile blockIndexFile;
   private final LogMemory memory;
+  private final StoredTimeline timeline;
 
+  @GuardedBy("lock")
+  private @Nullable StoredTimeline committed;
+
+  /** Differs from the path of {@link #blockIndexFile} once the segment is deleted. */
   @GuardedBy("lock")
   private Path blockIndexPath;
 
-  /**
-   * Set once the segment is removed from the log or closed. From then on, the files must not be
-   * written, because their names may belong to another segment.
-   */
+  /** Once set, no file may be written, because its name may belong to another segment. */
   @GuardedBy("lock")
-  private boolean writesDisabled;
-
-  private IndexFiles(
-      SegmentFile log,
-      SegmentIndex summary,
-      BlocksSummary blocks,
-      BlockIndexFile file,
-      LogMemory memory) {
-    super(summary.timestamps().recordCount());
-    this.log = log;
-    this.summary = summary.withBlocks(BlockIndex.NONE).withTransactions(List.of());
-    this.hasTransactions = !summary.transactions().isEmpty();
-    this.blocks = blocks;
-    this.key = file.key();
-    this.memory = memory;
-    this.blockIndexPath = file.path();
-  }
+  private boolean closed;
 
   /**
-   * Creates an instance for a segment that has a block index file but may have no timeline file.
+   * Creates an instance without reading any file.
+   *
+   * @param timelineSummary empty if the timeline file is missing or does not match
    */
-  public static IndexFiles withBlocks(
+  public IndexFiles(
       SegmentFile log,
       SegmentIndex index,
       BlocksSummary blocks,
       BlockIndexFile file,
+      Optional<TimelineFile.Summary> timelineSummary,
       LogMemory memory) {
-    return new IndexFiles(log, index, blocks, file, memory);
-  }
-
-  /**
-   * Marks the timeline file as present, and sets the in-memory sizes of the stored timeline and of
-   * its lookup-only form.
-   */
-  public IndexFiles withTimeline(long memoryBytes, long lookupBytes) {
-    setStored(memoryBytes, lookupBytes);
-    return this;
+    this.log = log;
+    this.summary = index.withBlocks(BlockIndex.NONE).withTransactions(List.of());
+    this.hasTransactions = !index.transactions().isEmpty();
+    this.blocks = blocks;
+    this.blockIndexFile = file;
+    this.memory = memory;
+    this.blockIndexPath = file.path();
+    this.timeline = new StoredTimeline(this, summary, null, timelineSummary);
   }
 
   /** Creates an instance for a segment that has both index files. */
   public static IndexFiles of(
       SegmentFile log, TimelineFile.Summary stored, BlockIndexFile file, LogMemory memory) {
-    return withBlocks(log, stored.index(), stored.blocks(), file, memory)
-        .withTimeline(stored.memoryBytes(), stored.lookupBytes());
+    return new IndexFiles(log, stored.index(), stored.blocks(), file, Optional.of(stored), memory);
   }
 
-  /** Returns the path of the timeline that accompanies a block index file. */
-  public static Path timelinePath(Path blockIndexPath) {
+  /** Returns the path of another index file of the segment that a block index belongs to. */
+  public static Path siblingPath(Path blockIndexPath, String suffix) {
     String name = String.valueOf(blockIndexPath.getFileName());
-    return blockIndexPath.resolveSibling(name.replace(BlockIndexFile.SUFFIX, TimelineFile.SUFFIX));
+    return blockIndexPath.resolveSibling(name.replace(BlockIndexFile.SUFFIX, suffix));
   }
 
-  /** Logs a failure to store an index that is usable in memory and can be rebuilt from the log. */
+  /** Logs a failure to store an index that can be rebuilt from the log. */
   public static void logWriteFailure(Path file, IOException failure) {
     RecoveredFailures.logFileError(
-        "cannot store the index of a segment, so the next load scans the segment again",
-        file,
-        failure);
+        "cannot store the index of a segment, so its lookups may read the log", file, failure);
   }
 
   /** Returns the segment index, which loads its blocks from these files. */
@@ -112,20 +92,120 @@ public final class IndexFiles extends StoredTimeline {
     return summary.withBlocks(new StoredBlocks(this, blocks.count(), memory.blocks()));
   }
 
-  public BlocksSummary blocks() {
+  /** Returns a new slot for the timeline of all data records. */
+  public TimelineSlot slot(Optional<SegmentTimeline> loaded) {
+    return new TimelineSlot(loaded, timeline);
+  }
+
+  BlocksSummary blocks() {
     return blocks;
   }
 
+  SegmentFile log() {
+    return log;
+  }
+
+  TimelineFile timelineFile(@Nullable CommittedScope scope) {
+    Path path = blockIndexFile.path();
+    return scope == null
+        ? new TimelineFile(siblingPath(path, TimelineFile.SUFFIX), blockIndexFile.key())
+        : new TimelineFile(
+            siblingPath(path, SegmentNames.COMMITTED),
+            blockIndexFile.key(),
+            OptionalLong.of(scope.abortsHash()));
+  }
+
+  /**
+   * Returns a slot for the READ_COMMITTED timeline, if a file covers the scope. The timeline is
+   * loaded only if the budget allows it.
+   */
+  public Optional<TimelineSlot> openCommitted(CommittedScope scope) {
+    synchronized (lock) {
+      CommittedScope current = committed == null ? null : committed.scope();
+      if (current != null
+          && current.abortsHash() == scope.abortsHash()
+          && current.startOffset() <= scope.startOffset()) {
+        // The log was reloaded, and its earlier snapshots may still use the file.
+        StoredTimeline stored = Objects.requireNonNull(committed);
+        boolean fits = memory.timelines().tryReserveAtOpen(stored.memoryBytes());
+        return Optional.of(new TimelineSlot(fits ? stored.load() : Optional.empty(), stored));
+      }
+      return timelineFile(scope)
+          .read(stored -> covers(stored, scope) && memory.timelines().tryReserveAtOpen(stored))
+          .filter(contents -> covers(contents.summary(), scope))
+          .map(
+              contents ->
+                  setCommitted(
+                      new CommittedScope(
+                          contents.summary().startOffset(),
+                          scope.abortsHash(),
+                          scope.crossingAborts()),
+                      contents.summary().index().timestamps(),
+                      Optional.of(contents.summary()),
+                      contents.timeline()));
+    }
+  }
+
+  private boolean covers(TimelineFile.Summary stored, CommittedScope scope) {
+    return stored.blocks().equals(blocks) && stored.startOffset() <= scope.startOffset();
+  }
+
+  /** Writes the READ_COMMITTED timeline, and returns a slot that holds it. */
+  public TimelineSlot writeCommitted(
+      CommittedScope scope, TimestampHealth timestamps, SegmentTimeline loaded) {
+    synchronized (lock) {
+      closeCommitted();
+      SegmentIndex index = summary.withTimestamps(timestamps);
+      TimelineFile file = timelineFile(scope);
+      Optional<TimelineFile.Summary> written = Optional.empty();
+      try {
+        if (!closed) {
+          written =
+              Optional.of(
+                  file.write(index, blocks, loaded, scope.startOffset(), AtomicFile.Sync.NONE));
+        }
+      } catch (IOException e) {
+        logWriteFailure(file.path(), e);
+      }
+      return setCommitted(scope, timestamps, written, Optional.of(loaded));
+    }
+  }
+
+  private TimelineSlot setCommitted(
+      CommittedScope scope,
+      TimestampHealth timestamps,
+      Optional<TimelineFile.Summary> stored,
+      Optional<SegmentTimeline> loaded) {
+    synchronized (lock) {
+      closeCommitted();
+      committed = new StoredTimeline(this, summary.withTimestamps(timestamps), scope, stored);
+      if (closed) {
+        committed.close();
+      }
+      return new TimelineSlot(loaded, committed);
+    }
+  }
+
+  @GuardedBy("lock")
+  private void closeCommitted() {
+    if (committed != null) {
+      committed.close();
+    }
+  }
+
   BlockIndex readBlocks() {
-    return readIndex().blocks().load();
+    SegmentIndex index = readIndex();
+    return index.blocks().load().withAborts(AbortedSpans.of(index.transactions()));
   }
 
   List<TransactionEvent> readTransactions() {
     if (!hasTransactions) {
       return List.of();
     }
-    return readTimelineFile(stored -> false)
-        .map(contents -> contents.summary().index())
+    return timelineFile(null)
+        .readSummary()
+        .filter(stored -> stored.blocks().equals(blocks) && matches(stored.index()))
+        .map(TimelineFile.Summary::index)
         .orElseGet(this::readIndex)
         .transactions();
   }
@@ -133,61 +213,12 @@ public final class IndexFiles extends StoredTimeline {
   private SegmentIndex readIndex() {
     Optional<BlockIndexFile.Contents> contents;
     synchronized (lock) {
-      contents = new BlockIndexFile(blockIndexPath, key).read();
+      contents = new BlockIndexFile(blockIndexPath, blockIndexFile.key()).read();
     }
     return contents
         .filter(c -> c.crc() == blocks.crc() && matches(c.index()))
         .map(BlockIndexFile.Contents::index)
-        .orElseGet(() -> rebuildFromLog().index());
-  }
-
-  /** Reads the stored timeline, which may be incomplete, or else rebuilds it from the log. */
-  public SegmentTimeline readTimeline() {
-    Optional<TimelineFile.Contents> contents = readTimelineFile(this::isUntrimmed);
-    if (contents.isPresent() && !isUntrimmed(contents.get().summary())) {
-      return updateMemorySizes(upgrade()); // The file is intact, so no rebuild is reported.
-    }
-    return updateMemorySizes(
-        contents
-            .flatMap(TimelineFile.Contents::timeline)
-            .orElseGet(() -> timelineOf(rebuildFromLog())));
-  }
-
-  /**
-   * Reads the complete timeline. If the file is missing or its timeline is incomplete, scans the
-   * log and upgrades the file.
-   */
-  public SegmentTimeline readCompleteTimeline() {
-    return updateMemorySizes(
-        readTimelineFile(this::isUntrimmed)
-            .flatMap(TimelineFile.Contents::timeline)
-            .filter(SegmentTimeline::isComplete)
-            .orElseGet(this::upgrade));
-  }
-
-  private SegmentTimeline upgrade() {
-    SegmentScanner.Result scanResult = scanLog();
-    SegmentTimeline timeline = timelineOf(scanResult);
-    synchronized (lock) {
-      try {
-        if (!writesDisabled) {
-          new TimelineFile(timelinePath(blockIndexPath), key)
-              .upgrade(scanResult.index(), blocks, timeline);
-        }
-      } catch (IOException e) {
-        logWriteFailure(timelinePath(blockIndexPath), e);
-      }
-    }
-    return timeline;
-  }
-
-  private Optional<TimelineFile.Contents> readTimelineFile(TimelineFile.TimelineFilter filter) {
-    Optional<TimelineFile.Contents> contents;
-    synchronized (lock) {
-      contents = new TimelineFile(timelinePath(blockIndexPath), key).read(filter);
-    }
-    return contents.filter(
-        c -> c.summary().blocks().equals(blocks) && matches(c.summary().index()));
+        .orElseGet(this::rebuildBlockIndex);
   }
 
   /** Ignores the transaction events, which the checksum of the block index covers. */
@@ -195,57 +226,50 @@ public final class IndexFiles extends StoredTimeline {
     return index.withTransactions(List.of()).hasSameSummary(summary);
   }
 
-  /**
-   * Returns whether a stored timeline covers the whole segment. A timeline that was trimmed to a
-   * log start offset cannot be used here, because this class does not know the current log start
-   * offset.
-   */
-  private boolean isUntrimmed(TimelineFile.Summary stored) {
-    return stored.timelineStart() <= summary.baseOffset();
-  }
-
-  private SegmentTimeline timelineOf(SegmentScanner.Result scanResult) {
-    return scanResult
-        .timeline()
-        .map(SegmentTimeline::packed)
-        .orElseThrow(
-            () -> new IllegalStateException(log.path() + ": the scan did not build a timeline"));
-  }
-
-  private SegmentScanner.Result rebuildFromLog() {
-    SegmentScanner.Result scanResult = scanLog();
-    rewriteFiles(scanResult, BlockIndexFile.encode(scanResult.index(), key));
-    memory.timelines().events().onIndexRebuilt(log.path());
-    return scanResult;
-  }
-
-  private SegmentScanner.Result scanLog() {
-    SegmentScanner.Result scanResult =
+  private SegmentIndex rebuildBlockIndex() {
+    BlockIndexFile.Key key = blockIndexFile.key();
+    SegmentIndexBuilder builder =
+        new SegmentIndexBuilder(summary.baseOffset(), key.indexIntervalBytes());
+    builder.discardTimeline();
+    SegmentScanner.Result scan =
         new SegmentScanner(
                 log,
                 summary.sizeBytes(),
-                new SegmentIndexBuilder(summary.baseOffset(), key.indexIntervalBytes()),
+                builder,
                 SegmentScanner.OnFault.STOP,
                 OptionalLong.empty())
             .scan();
-    if (scanResult.tail().isPresent()) {
-      throw reportCorruption(scanResult.tail().get().withRange(summary.offsets()));
+    if (scan.tail().isPresent()) {
+      throw reportCorruption(scan.tail().get().withRange(summary.offsets()));
     }
-    byte[] bytes = BlockIndexFile.encode(scanResult.index(), key);
-    if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !matches(scanResult.index())) {
-      throw logChangedFailure();
+    byte[] bytes = BlockIndexFile.encode(scan.index(), key);
+    if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !matches(scan.index())) {
+      throw reportCorruption(logChanged(log, summary));
     }
-    return scanResult;
+    synchronized (lock) {
+      try {
+        if (!closed) {
+          new AtomicFile(blockIndexPath).write(bytes);
+        }
+      } catch (IOException e) {
+        logWriteFailure(blockIndexPath, e);
+      }
+    }
+    reportRebuild();
+    return scan.index();
   }
 
-  private WhenceException logChangedFailure() {
-    return reportCorruption(
-        new Damage(
-            summary.offsets(),
-            log.path().toString(),
-            0,
-            "batches matching the segment index",
-            "different batches; the file was changed after it was opened"));
+  void reportRebuild() {
+    memory.timelines().events().onIndexRebuilt(log.path());
+  }
+
+  static Damage logChanged(SegmentFile log, SegmentIndex summary) {
+    return new Damage(
+        summary.offsets(),
+        log.path().toString(),
+        0,
+        "batches matching the segment index",
+        "different batches; the file was changed after it was opened");
   }
 
   private WhenceException reportCorruption(Damage damage) {
@@ -253,58 +277,36 @@ public final class IndexFiles extends StoredTimeline {
     return damage.toException();
   }
 
-  private void rewriteFiles(SegmentScanner.Result scanResult, byte[] blockIndex) {
-    Optional<SegmentTimeline> timeline = scanResult.timeline().map(SegmentTimeline::packed);
-    synchronized (lock) {
-      if (writesDisabled) {
-        return;
-      }
-      try {
-        new AtomicFile(blockIndexPath).write(blockIndex);
-        if (timeline.isPresent()) {
-          new TimelineFile(timelinePath(blockIndexPath), key)
-              .write(scanResult.index(), blocks, timeline.get(), summary.baseOffset());
-          setStored(timeline.get().sizeInBytes(), timeline.get().lookupSizeInBytes());
-        }
-      } catch (IOException e) {
-        logWriteFailure(blockIndexPath, e);
-      }
-    }
-  }
-
   /**
-   * Renames the index files to match the renamed .log file of a deleted segment, because another
-   * segment may need their names. Any renamed files that remain are deleted at the next startup.
+   * Closes the files, and renames the block index to match the renamed .log file of a deleted
+   * segment. Readers of older snapshots then search the log through that index. If the renamed file
+   * remains, the next startup deletes it.
    */
   public void renameForDeletion(Path deletedLog) throws IOException {
     String name = String.valueOf(deletedLog.getFileName());
     synchronized (lock) {
-      writesDisabled = true;
+      close();
       Path renamed =
           deletedLog.resolveSibling(name.replace(SegmentNames.LOG, BlockIndexFile.SUFFIX));
-      moveIfExists(timelinePath(blockIndexPath), timelinePath(renamed));
-      moveIfExists(blockIndexPath, renamed);
+      if (Files.exists(blockIndexPath)) {
+        Files.move(blockIndexPath, renamed, StandardCopyOption.REPLACE_EXISTING);
+      }
       blockIndexPath = renamed;
     }
   }
 
-  private static void moveIfExists(Path from, Path to) throws IOException {
-    if (Files.exists(from)) {
-      Files.move(from, to, StandardCopyOption.REPLACE_EXISTING);
-    }
-  }
-
-  /** Prevents further writes. */
-  public void disableWrites() {
+  /** Closes the timeline files and prevents further writes. */
+  public void close() {
     synchronized (lock) {
-      writesDisabled = true;
+      closed = true;
+      timeline.close();
+      closeCommitted();
     }
   }
 
-  void delete() throws IOException {
+  void deleteBlockIndex() throws IOException {
     synchronized (lock) {
       Files.deleteIfExists(blockIndexPath);
-      Files.deleteIfExists(timelinePath(blockIndexPath));
     }
   }
 }

@@ -6,8 +6,8 @@ package io.whence.log.index;
  * that keeps active segments within it. Immutable.
  */
 public record LogMemory(BlockIndexCache blocks, TimelineBudget timelines, SegmentSealer sealer) {
-  /** The default size of the block index cache, unless the heap is small. */
-  public static final long DEFAULT_CACHE_BYTES = 64L << 20;
+  /** The size of the block index cache outside a server. */
+  private static final long DEFAULT_CACHE_BYTES = 64L << 20;
 
   public LogMemory(BlockIndexCache blocks, TimelineBudget timelines) {
     this(blocks, timelines, timelines.sealer());

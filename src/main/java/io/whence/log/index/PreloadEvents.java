@@ -22,23 +22,26 @@ public interface PreloadEvents {
    */
   default void onProgress(String source, int loaded, int total, long bytes) {}
 
-  /**
-   * Called when the timeline of an already open segment has been loaded, or when a partial timeline
-   * has been replaced with one that describes every record.
-   */
+  /** Called when the timeline of an already open segment has been loaded. */
   default void onLoaded(TopicPartition partition, long baseOffset) {}
 
   /** Called when a timeline has been evicted from memory. */
   default void onEvicted(TopicPartition partition, long baseOffset) {}
 
   /**
-   * Called when a timeline has failed to load. Queries on its segment then read the log file
-   * instead.
+   * Called when a timeline's file could not be rebuilt. Queries on its segment then read the log
+   * file instead.
    */
   default void onLoadFailed(TopicPartition partition, long baseOffset, WhenceException failure) {}
 
   /** Called when missing or corrupt index files have been rebuilt from the log. */
   default void onIndexRebuilt(Path log) {}
+
+  /**
+   * Called before the first timeline file of an earlier release is converted, and with 0 after the
+   * last one.
+   */
+  default void onConverting(int remainingFiles) {}
 
   /** Called when the segment summaries exceed their limit, after any replicas were shortened. */
   default void onTooManySegments(int shrunkPartitions, long summaryLimitBytes) {}

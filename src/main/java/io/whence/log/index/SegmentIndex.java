@@ -2,6 +2,7 @@ package io.whence.log.index;
 
 import io.whence.model.OffsetRange;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Summarizes and indexes a segment. Immutable.
@@ -48,6 +49,20 @@ public record SegmentIndex(
   /** Returns the transaction events, which may have to be read from a file. */
   public List<TransactionEvent> readTransactions() {
     return blocks instanceof StoredBlocks stored ? stored.files().readTransactions() : transactions;
+  }
+
+  /**
+   * Returns the aborted transactions whose marker is in this segment.
+   *
+   * @param loadedBlocks the result of loading {@link #blocks}
+   */
+  public AbortedSpans aborts(BlockIndex loadedBlocks) {
+    return blocks instanceof StoredBlocks ? loadedBlocks.aborts() : AbortedSpans.of(transactions);
+  }
+
+  /** Returns the index files, if the segment is sealed and its indexes are stored. */
+  public Optional<IndexFiles> files() {
+    return blocks instanceof StoredBlocks stored ? Optional.of(stored.files()) : Optional.empty();
   }
 
   OffsetRange offsets() {

@@ -47,6 +47,8 @@ public final class SegmentIndexBuilder {
    */
   private Optional<SegmentTimelineBuilder> timeline = Optional.of(new SegmentTimelineBuilder());
 
+  private long maxTimelineBytes = Long.MAX_VALUE;
+
   public SegmentIndexBuilder(long baseOffset, int indexIntervalBytes) {
     this.baseOffset = baseOffset;
     this.indexIntervalBytes = indexIntervalBytes;
@@ -63,7 +65,7 @@ public final class SegmentIndexBuilder {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(index.baseOffset(), indexIntervalBytes);
     BlockIndex blocks = index.blocks().load();
     builder.blockCount = blocks.blockCount();
-    builder.columns = blocks.copyColumns(Math.max(INITIAL_CAPACITY, 2 * builder.blockCount));
+    builder.columns = blocks.copyColumns(Math.max(INITIAL_CAPACITY, builder.blockCount * 9 / 8));
     int last = builder.blockCount - 1;
     if (last >= 0) {
       builder.openBlock = blocks.open();
@@ -142,8 +144,12 @@ public final class SegmentIndexBuilder {
       firstBatchMaxMs = batch.headerMaxMs();
     }
     addTransactionEvent(batch.transaction());
-    timeline.ifPresent(
-        timelineBuilder -> batch.records().addTo(timelineBuilder, batch.baseOffset()));
+    if (timeline.isPresent()) {
+      batch.records().addTo(timeline.get(), batch.baseOffset());
+      if (timeline.get().sizeInBytes() > maxTimelineBytes) {
+        discardTimeline();
+      }
+    }
     sizeBytes += batch.sizeBytes();
     nextOffset = batch.lastOffset() + 1;
   }
@@ -152,15 +158,12 @@ public final class SegmentIndexBuilder {
     return timeline.map(SegmentTimelineBuilder::build);
   }
 
-  /**
-   * Replaces the timeline. The new timeline must describe the same records, but may omit those
-   * below the log start offset.
-   */
-  public void setTimeline(SegmentTimeline newTimeline) {
-    timeline = Optional.of(new SegmentTimelineBuilder(newTimeline));
+  /** Has the timeline discarded if it grows beyond a size. */
+  public void limitTimeline(long maxBytes) {
+    maxTimelineBytes = maxBytes;
   }
 
-  /** Drops this builder's timeline. Called once the segment has stored the finished timeline. */
+  /** Drops this builder's timeline, and builds only the block index from now on. */
   public void discardTimeline() {
     timeline = Optional.empty();
   }

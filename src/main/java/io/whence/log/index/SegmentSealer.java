@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * segment in the background. At the limit, writers do that work before they may append, so they
  * cannot outrun it.
  *
- * <p>The same background task runs the logs' other slow file work. Thread-safe.
+ * <p>A second background task runs the logs' <i>routine</i> file work, such as merges, for which no
+ * writer ever waits. Thread-safe.
  */
 public final class SegmentSealer {
   /** Sealing a smaller index would create more segments than the saved memory is worth. */
@@ -33,14 +35,15 @@ public final class SegmentSealer {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
-  /** Held while a log is maintained, and taken before that log's locks. */
+  /** Held while a log seals segments, and taken before that log's locks. */
   private final ReentrantLock workLock = new ReentrantLock(true);
 
   private final long limitBytes;
   private final long minSealBytes;
   private final Executor background;
   private final Runnable evictor;
-  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final AtomicBoolean sealingScheduled = new AtomicBoolean();
+  private final AtomicBoolean routineScheduled = new AtomicBoolean();
   private final AtomicLong pinnedBytes = new AtomicLong();
   private final AtomicLong storedBytes = new AtomicLong();
   private final AtomicInteger logCount = new AtomicInteger();
@@ -69,7 +72,7 @@ public final class SegmentSealer {
     STORE,
     /** Roll the active segment first. */
     ROLL_AND_STORE,
-    /** Do the routine work too. Only the background task requests this. */
+    /** Do the routine work. This step can run at the same time as one of the others. */
     ROUTINE
   }
 
@@ -87,8 +90,8 @@ public final class SegmentSealer {
   private record Task(Account account, Step step) {}
 
   /**
-   * Creates a sealer. {@code evictor} evicts timelines if the logs have grown. Writers run it while
-   * they hold no log's lock.
+   * Creates a sealer. {@code background} should have two threads. {@code evictor} evicts timelines
+   * if the logs have grown. Writers run it while they hold no log's lock.
    */
   public SegmentSealer(long limitBytes, long minSealBytes, Executor background, Runnable evictor) {
     this.limitBytes = limitBytes;
@@ -125,10 +128,19 @@ public final class SegmentSealer {
     return logCount.get();
   }
 
-  /** Starts the background task if there is work. The caller must hold no log's lock. */
+  /** Starts the background tasks that have work. The caller must hold no log's lock. */
   public void schedule() {
-    if (!scheduled.get() && nextTask(true) != null && scheduled.compareAndSet(false, true)) {
-      background.execute(this::runAll);
+    if (!sealingScheduled.get() && nextSeal(true) != null) {
+      start(sealingScheduled, () -> sealNext(true));
+    }
+    if (!routineScheduled.get() && nextRoutine() != null) {
+      start(routineScheduled, this::runNextRoutine);
+    }
+  }
+
+  private void start(AtomicBoolean scheduled, BooleanSupplier runNext) {
+    if (scheduled.compareAndSet(false, true)) {
+      background.execute(() -> runAll(scheduled, runNext));
     }
   }
 
@@ -137,15 +149,15 @@ public final class SegmentSealer {
    * caller must hold no log's lock.
    */
   public void enforceLimit() {
-    while (nextTask(false) != null) {
-      runNext(false);
+    while (nextSeal(false) != null) {
+      sealNext(false);
     }
     evictor.run();
   }
 
-  private void runAll() {
+  private void runAll(AtomicBoolean scheduled, BooleanSupplier runNext) {
     try {
-      while (runNext(true)) {
+      while (runNext.getAsBoolean()) {
         evictor.run();
       }
     } finally {
@@ -154,10 +166,22 @@ public final class SegmentSealer {
     schedule(); // Work may have arrived just before the flag was cleared.
   }
 
-  private boolean runNext(boolean inBackground) {
+  private boolean runNextRoutine() {
+    Account next = nextRoutine();
+    if (next != null) {
+      next.run(Step.ROUTINE);
+    }
+    return next != null;
+  }
+
+  private synchronized @Nullable Account nextRoutine() {
+    return firstReady(routine);
+  }
+
+  private boolean sealNext(boolean inBackground) {
     workLock.lock();
     try {
-      Task task = nextTask(inBackground);
+      Task task = nextSeal(inBackground);
       if (task != null) {
         task.account.run(task.step);
       }
@@ -167,8 +191,8 @@ public final class SegmentSealer {
     }
   }
 
-  /** A writer gets only the tasks that free memory, and only while the limit is exceeded. */
-  private synchronized @Nullable Task nextTask(boolean inBackground) {
+  /** A writer gets a task only while the limit is exceeded. */
+  private synchronized @Nullable Task nextSeal(boolean inBackground) {
     if (!inBackground && pinnedBytes() <= limitBytes) {
       return null;
     }
@@ -177,11 +201,7 @@ public final class SegmentSealer {
       return new Task(next, next.isOversized() ? Step.ROLL_AND_STORE : Step.STORE);
     }
     next = pinnedBytes() > limitBytes - limitBytes / MARGIN_DIVISOR ? largestReady(sealable) : null;
-    if (next != null) {
-      return new Task(next, Step.ROLL_AND_STORE);
-    }
-    next = inBackground ? firstReady(routine) : null;
-    return next == null ? null : new Task(next, Step.ROUTINE);
+    return next == null ? null : new Task(next, Step.ROLL_AND_STORE);
   }
 
   private static @Nullable Account firstReady(Set<Account> accounts) {
@@ -264,8 +284,13 @@ public final class SegmentSealer {
 
     private void run(Step step) {
       synchronized (SegmentSealer.this) {
-        failure = null;
-        update(bytes, 0, Work.NONE); // The log reports what remains, unless it is unusable.
+        // The log reports what remains, unless it is unusable.
+        if (step == Step.ROUTINE) {
+          routine.remove(this);
+        } else {
+          failure = null;
+          update(bytes, 0, Work.NONE);
+        }
       }
       try {
         log.maintain(step);

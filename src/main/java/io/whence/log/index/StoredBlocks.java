@@ -35,7 +35,7 @@ public final class StoredBlocks implements BlockSource {
     return true; // Index files are never written for a corrupt segment.
   }
 
-  public IndexFiles files() {
+  IndexFiles files() {
     return files;
   }
 
@@ -47,9 +47,9 @@ public final class StoredBlocks implements BlockSource {
     return files.readBlocks();
   }
 
-  /** Deletes the index files. Call this method only when no reader needs them any more. */
+  /** Deletes the file. Call this method only when no reader needs it any more. */
   public void delete() throws IOException {
     cache.remove(this);
-    files.delete();
+    files.deleteBlockIndex();
   }
 }

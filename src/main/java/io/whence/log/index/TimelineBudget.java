@@ -17,26 +17,30 @@ public interface TimelineBudget {
    */
   boolean tryReserveAtOpen(long memoryBytes);
 
+  /** Reserves memory for the timeline of a file that has a layout. */
+  default boolean tryReserveAtOpen(TimelineFile.Summary stored) {
+    return tryReserveAtOpen(stored.layout().orElseThrow().memoryBytes());
+  }
+
+  /**
+   * Returns the size of the largest timeline that opening a segment may build or load. The timeline
+   * of a larger segment is written to its file later, in parts.
+   */
+  default long maxTimelineBytesAtOpen() {
+    return Math.max(2 << 20, budgetBytes() / 8);
+  }
+
   /**
    * Tries to reserve memory for a timeline that has no file and is therefore never evicted. An
-   * example is the timeline that serves read_committed lookups in an archived log.
+   * example is the timeline of an archive without a cache directory.
    */
   default boolean reserve(long memoryBytes) {
     return tryReserveAtOpen(memoryBytes);
   }
 
-  /**
-   * Reserves memory for a timeline and returns the timeline. If it does not fit in the budget,
-   * tries the smaller version that supports only timestamp lookups ({@link
-   * SegmentTimeline#forLookups}). Returns empty if neither fits.
-   */
+  /** Reserves memory for a timeline and returns it, or returns empty if it does not fit. */
   default Optional<SegmentTimeline> reserve(SegmentTimeline timeline) {
-    if (reserve(timeline.sizeInBytes())) {
-      return Optional.of(timeline);
-    }
-    return reserve(timeline.lookupSizeInBytes())
-        ? Optional.of(timeline.forLookups())
-        : Optional.empty();
+    return reserve(timeline.sizeInBytes()) ? Optional.of(timeline) : Optional.empty();
   }
 
   /** Returns a sealer that keeps the indexes of active segments within this budget. */

@@ -2,78 +2,70 @@ package io.whence.log.index;
 
 import io.whence.log.file.AtomicFile;
 import io.whence.log.file.SegmentNames;
-import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
-import io.whence.timeline.TimelineFormat;
-import io.whence.timeline.TimelineHit;
+import io.whence.timeline.TimelineLayout;
+import io.whence.timeline.TimelineReader;
+import io.whence.timeline.TimelineWriter;
+import io.whence.timeline.UnreadablePageException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
- * Stores a segment's summary and {@linkplain SegmentTimeline timeline} in {@code <base
- * offset>.timeline}. The summary and the timeline have separate checksums, so that startup can read
- * the summary alone. The file is derived from the log, so it is rebuilt if it is missing, stale or
- * corrupt, or has an unknown format version. Thread-safe.
- *
- * <p>The <i>summary</i> holds the segment's offsets, size and statistics.
- *
- * <p>In format version 1, the timeline omits some records if the segment has out-of-order
- * timestamps. {@link #upgrade} writes the complete timeline to a second file, so that an older
- * release can still use the version 1 file.
+ * Stores a segment's summary and {@linkplain SegmentTimeline timeline}. The summary has its own
+ * checksum, so that startup can read it alone. The file is derived from the log, so it is rebuilt
+ * if it is missing, outdated or corrupt. Thread-safe.
  *
  * <pre>
- * int32  magic "WHTL"            int32  version 2
+ * int32  magic "WHTL"            int32  version 3
  * int32  size of the summary in bytes, from the magic to its checksum
  * int64  fingerprint of the .log file              int32  index.interval.bytes
- * int32  size of the timeline in bytes             int32  CRC-32C of the timeline
- * int64  first offset that the timeline covers
- * int64  memory size of the timeline
- * int64  memory size of the smaller timeline that serves only lookups; absent in version 1
- * int32  CRC-32C of the .blockindex file           int32  block count
- * int32  position of the last block; relative base and last offsets of its first batch
+ * int64  hash of the aborted transactions whose records are omitted, or 0
+ * the {@link TimelineLayout}
+ * int64  offset from which the timeline has every record
+ * the {@link BlocksSummary}
  * segment summary and transaction events, see {@link IndexBytes}
  * int32  CRC-32C of all preceding bytes
- * timeline, see {@link TimelineFormat}
+ * pages and directory, see {@link TimelineWriter}
  * </pre>
+ *
+ * <p>Versions 1 and 2 have no pages, so only their summary is read. In place of the hash and the
+ * layout they have 8 bytes, and the start offset is followed by 8 or 16 more. Their READ_COMMITTED
+ * files have the hash as their fingerprint, and 0 as their interval.
+ *
+ * @param abortsHash identifies the omitted records of a READ_COMMITTED timeline, and is otherwise
+ *     empty
  */
-public final class TimelineFile {
+public record TimelineFile(Path path, BlockIndexFile.Key key, OptionalLong abortsHash) {
   public static final String SUFFIX = ".timeline";
 
-  /** The suffix that is appended to the name of a version 1 file to name its upgraded copy. */
-  public static final String UPGRADED_SUFFIX = ".upgraded";
+  /** The suffix of a file that releases up to 1.2 kept beside a version 1 file. */
+  public static final String OBSOLETE_SUFFIX = SUFFIX + ".upgraded";
 
   private static final int MAGIC = 0x5748544c;
-  private static final int FIRST_VERSION = 1;
-  private static final int VERSION = 2;
+  private static final int VERSION = 3;
+  private static final int SUMMARY_SIZE_POSITION = 2 * Integer.BYTES;
 
-  /** The size of the fixed-length fields in version 1. */
+  /** The size of a summary without its transaction events. */
   private static final int FIXED_BYTES =
-      11 * Integer.BYTES + 3 * Long.BYTES + IndexBytes.SEGMENT_SUMMARY_BYTES;
+      10 * Integer.BYTES + 3 * Long.BYTES + TimelineLayout.BYTES + IndexBytes.SEGMENT_SUMMARY_BYTES;
 
-  /**
-   * The size of the first read. It covers nearly every summary, and the whole file of most small
-   * segments.
-   */
+  /** Covers nearly every summary, and the whole file of most small segments. */
   private static final int FIRST_READ_BYTES = 16 << 10;
 
-  private final Path path;
-  private final BlockIndexFile.Key key;
-
   public TimelineFile(Path path, BlockIndexFile.Key key) {
-    this.path = path;
-    this.key = key;
+    this(path, key, OptionalLong.empty());
   }
 
-  /**
-   * Returns the timeline file of a segment that Whence writes itself, either as a replica of a
-   * Kafka partition or as part of a log that clients append to directly.
-   */
+  /** Returns the timeline file of a replica's segment or of an embedded one. */
   public static TimelineFile forLocalSegment(
       Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
@@ -81,271 +73,192 @@ public final class TimelineFile {
         path, BlockIndexFile.Key.forLocalSegment(directory, baseOffset, indexIntervalBytes));
   }
 
-  Path path() {
-    return path;
-  }
-
   /**
    * Describes a segment and its timeline.
    *
-   * @param index the segment's offsets, size and statistics, without the per-block index entries
-   * @param timelineBytes the size of the timeline in the file
-   * @param timelineStart the first offset that the timeline covers. It is the base offset unless
-   *     the timeline was trimmed to the log start offset.
-   * @param memoryBytes the size of the timeline in memory
-   * @param lookupBytes the size of {@link SegmentTimeline#forLookups} in memory
+   * @param index the segment's offsets, size, statistics and transaction events, without its blocks
+   * @param startOffset the offset from which the timeline has every record. Above the base offset,
+   *     the statistics may include records that the timeline lacks.
+   * @param layout empty if the file has an earlier format version
    */
   public record Summary(
-      int version,
-      SegmentIndex index,
-      BlocksSummary blocks,
-      int timelineBytes,
-      int timelineCrc,
-      long timelineStart,
-      long memoryBytes,
-      long lookupBytes) {
-    private boolean describes(SegmentIndex otherIndex, BlocksSummary otherBlocks) {
-      return blocks.equals(otherBlocks) && index.hasSameSummary(otherIndex);
+      SegmentIndex index, BlocksSummary blocks, long startOffset, Optional<TimelineLayout> layout) {
+
+    /** Returns a copy that refers to nothing that grows with the segment. */
+    public Summary withoutEvents() {
+      return new Summary(index.withTransactions(List.of()), blocks, startOffset, layout);
     }
   }
 
-  /** The contents of a file. The timeline is empty if it was not requested or is corrupt. */
+  /** The contents of a file. The timeline is empty if it was not requested or is unusable. */
   public record Contents(Summary summary, Optional<SegmentTimeline> timeline) {}
 
-  /** Decides from the summary whether to read the timeline too. */
+  /** Supplies a timeline in consecutive parts. */
   @FunctionalInterface
-  public interface TimelineFilter {
-    boolean shouldRead(Summary summary);
+  interface Parts {
+    void writeTo(TimelineWriter writer) throws IOException;
   }
 
-  /** Writes the file durably. The timeline must cover all records from {@code timelineStart} on. */
-  public void write(
-      SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline, long timelineStart)
-      throws IOException {
-    write(index, blocks, timeline, timelineStart, AtomicFile.Sync.DURABLE);
-  }
-
-  public void write(
+  /** Replaces the file, and returns its summary without the transaction events. */
+  public Summary write(
       SegmentIndex index,
       BlocksSummary blocks,
       SegmentTimeline timeline,
-      long timelineStart,
+      long startOffset,
       AtomicFile.Sync sync)
       throws IOException {
-    new AtomicFile(path).write(encode(index, blocks, timeline, timelineStart), sync);
-    Files.deleteIfExists(upgradedFile().path);
+    return new AtomicFile(path)
+        .write(
+            file -> writeTo(file, index, blocks, writer -> writer.add(timeline), startOffset),
+            sync);
   }
 
-  /**
-   * Stores a timeline that describes every record of the segment. If the segment has a version 1
-   * file, that file is kept and the timeline is written to a second file.
-   */
-  public void upgrade(SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline)
+  /** Writes the contents to an empty file, and returns the summary without the events. */
+  Summary writeTo(
+      FileChannel file, SegmentIndex index, BlocksSummary blocks, Parts parts, long startOffset)
       throws IOException {
-    boolean hasFirstVersion =
-        read(summary -> false, false)
-            .map(Contents::summary)
-            .filter(stored -> stored.version() == FIRST_VERSION && stored.describes(index, blocks))
-            .isPresent();
-    (hasFirstVersion ? upgradedFile() : this).write(index, blocks, timeline, index.baseOffset());
-  }
-
-  private TimelineFile upgradedFile() {
-    return new TimelineFile(path.resolveSibling(path.getFileName() + UPGRADED_SUFFIX), key);
-  }
-
-  private byte[] encode(
-      SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline, long timelineStart) {
-    int summaryBytes = FIXED_BYTES + Long.BYTES + IndexBytes.eventsBytes(index) + Integer.BYTES;
-    int timelineBytes = Math.toIntExact(TimelineFormat.writtenBytes(timeline));
-    ByteBuffer out = ByteBuffer.allocate(Math.addExact(summaryBytes, timelineBytes));
-    TimelineFormat.write(timeline, out.position(summaryBytes).slice());
-    out.position(0);
-    out.putInt(MAGIC).putInt(VERSION).putInt(summaryBytes);
-    out.putLong(key.fingerprint()).putInt(key.indexIntervalBytes());
-    out.putInt(timelineBytes);
-    out.putInt(IndexBytes.crcOf(out.array(), summaryBytes, timelineBytes));
-    out.putLong(timelineStart).putLong(timeline.sizeInBytes());
-    out.putLong(timeline.lookupSizeInBytes());
-    blocks.put(out);
+    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + IndexBytes.eventsBytes(index));
+    TimelineWriter writer = new TimelineWriter(file, out.capacity());
+    parts.writeTo(writer);
+    TimelineLayout layout = writer.finish();
+    out.putInt(MAGIC).putInt(VERSION).putInt(out.capacity());
+    out.putLong(key.fingerprint()).putInt(key.indexIntervalBytes()).putLong(abortsHash.orElse(0));
+    layout.put(out);
+    blocks.put(out.putLong(startOffset));
     IndexBytes.putSummary(out, index);
     IndexBytes.putEvents(out, index);
-    out.putInt(IndexBytes.crcOf(out.array(), 0, out.position()));
-    return out.array();
+    out.putInt(IndexBytes.crcOf(out.array(), 0, out.position())).flip();
+    while (out.hasRemaining()) {
+      file.write(out, out.position());
+    }
+    return new Summary(index.withBlocks(BlockIndex.NONE), blocks, startOffset, Optional.of(layout))
+        .withoutEvents();
   }
 
-  /** Reads the file if it has a valid summary of a known version that matches the log. */
-  public Optional<Contents> read(TimelineFilter filter) {
-    return read(filter, true);
+  /** Reads the summary if it is valid, has a known version and has this file's key. */
+  public Optional<Summary> readSummary() {
+    return read(summary -> false).map(Contents::summary);
   }
 
-  private Optional<Contents> read(TimelineFilter filter, boolean prefersUpgraded) {
+  /**
+   * Like {@link #readSummary}, but also loads the timeline if a filter accepts the summary. The
+   * filter sees only summaries that have a layout.
+   */
+  public Optional<Contents> read(Predicate<Summary> shouldLoad) {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
-      ByteBuffer in = read(file, FIRST_READ_BYTES);
-      if (in.remaining() < FIXED_BYTES) {
-        return Optional.empty();
+      long size = file.size();
+      ByteBuffer head =
+          readFully(file, 0, ByteBuffer.allocate((int) Math.min(size, FIRST_READ_BYTES)));
+      int summaryBytes = head.getInt(SUMMARY_SIZE_POSITION);
+      if (summaryBytes > head.limit() && summaryBytes <= size) {
+        head = readFully(file, 0, ByteBuffer.allocate(summaryBytes));
       }
-      int summaryBytes = in.getInt(2 * Integer.BYTES);
-      if (summaryBytes > FIRST_READ_BYTES && summaryBytes <= file.size()) {
-        in = read(file, summaryBytes);
-      }
-      Optional<Summary> summary = summary(in, summaryBytes);
-      Optional<Contents> upgraded =
-          summary
-              .filter(stored -> prefersUpgraded && stored.version() == FIRST_VERSION)
-              .flatMap(stored -> readUpgraded(stored, filter));
-      return summary.isEmpty() || upgraded.isPresent()
-          ? upgraded
-          : Optional.of(new Contents(summary.get(), timeline(file, in, summary.get(), filter)));
-    } catch (IOException e) {
-      return Optional.empty(); // A missing or unreadable file is rebuilt from the log.
+      Summary summary = parse(head.slice(0, summaryBytes), size);
+      boolean loads = summary.layout().isPresent() && shouldLoad.test(summary);
+      return Optional.of(
+          new Contents(summary, loads ? tryLoad(summary, source(file, head)) : Optional.empty()));
+    } catch (IOException
+        | BufferUnderflowException
+        | IllegalArgumentException
+        | IndexOutOfBoundsException e) {
+      return Optional.empty(); // A missing, unreadable or malformed file is rebuilt from the log.
     }
   }
 
-  private Optional<Contents> readUpgraded(Summary original, TimelineFilter filter) {
-    TimelineFilter matches = stored -> stored.describes(original.index(), original.blocks());
-    return upgradedFile()
-        .read(stored -> matches.shouldRead(stored) && filter.shouldRead(stored), false)
-        .filter(contents -> matches.shouldRead(contents.summary()));
-  }
-
-  /** Reads up to {@code limit} bytes from the beginning of the file. */
-  private static ByteBuffer read(FileChannel file, int limit) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(limit);
-    int count = 0;
-    while (count >= 0 && bytes.hasRemaining()) {
-      count = file.read(bytes, bytes.position());
+  private Summary parse(ByteBuffer in, long fileBytes) {
+    int end = in.limit() - Integer.BYTES;
+    require(
+        in.getInt(end) == IndexBytes.crcOf(in.slice(0, end)) && in.limit(end).getInt() == MAGIC);
+    int version = in.getInt();
+    require(version >= 1 && version <= VERSION);
+    in.getInt();
+    BlockIndexFile.Key storedKey = new BlockIndexFile.Key(in.getLong(), in.getInt());
+    long storedHash = in.getLong();
+    Optional<TimelineLayout> layout = Optional.empty();
+    if (version == VERSION) {
+      TimelineLayout stored = TimelineLayout.get(in);
+      require(storedKey.equals(key) && storedHash == abortsHash.orElse(0));
+      require(stored.directoryPosition() >= end && stored.directoryBytes() > 0);
+      require(stored.directoryPosition() + stored.directoryBytes() == fileBytes);
+      layout = Optional.of(stored);
+    } else {
+      require(
+          storedKey.equals(
+              abortsHash.isPresent() ? new BlockIndexFile.Key(abortsHash.getAsLong(), 0) : key));
     }
-    return bytes.flip();
-  }
-
-  private Optional<Summary> summary(ByteBuffer in, int summaryBytes) {
-    int end = summaryBytes - Integer.BYTES;
-    if (summaryBytes < FIXED_BYTES + Integer.BYTES
-        || summaryBytes > in.limit()
-        || in.getInt(end) != IndexBytes.crcOf(in.slice(0, end))) {
-      return Optional.empty();
-    }
-    ByteBuffer fields = in.duplicate().limit(end);
-    int magic = fields.getInt();
-    int version = fields.getInt();
-    if (magic != MAGIC || version < FIRST_VERSION || version > VERSION) {
-      return Optional.empty();
-    }
-    fields.getInt();
-    if (fields.getLong() != key.fingerprint() || fields.getInt() != key.indexIntervalBytes()) {
-      return Optional.empty();
-    }
-    try {
-      in.position(summaryBytes);
-      return Optional.of(readSummaryFields(version, fields));
-    } catch (BufferUnderflowException | IllegalArgumentException e) {
-      // Treat a file with a valid checksum but an invalid layout as missing.
-      return Optional.empty();
-    }
-  }
-
-  private static Summary readSummaryFields(int version, ByteBuffer fields) {
-    int timelineBytes = fields.getInt();
-    int timelineCrc = fields.getInt();
-    long timelineStart = fields.getLong();
-    long memoryBytes = fields.getLong();
-    long lookupBytes = version == FIRST_VERSION ? memoryBytes : fields.getLong();
-    BlocksSummary blocks = BlocksSummary.get(fields);
-    SegmentIndex segmentSummary = IndexBytes.getSummary(fields);
-    SegmentIndex index = segmentSummary.withTransactions(IndexBytes.getEvents(fields));
+    long startOffset = in.getLong();
+    in.position(in.position() + (version == VERSION ? 0 : version * Long.BYTES));
+    BlocksSummary blocks = BlocksSummary.get(in);
+    SegmentIndex index = IndexBytes.getSummary(in);
     return new Summary(
-        version,
-        index,
-        blocks,
-        timelineBytes,
-        timelineCrc,
-        timelineStart,
-        memoryBytes,
-        lookupBytes);
+        index.withTransactions(IndexBytes.getEvents(in)), blocks, startOffset, layout);
   }
 
-  /**
-   * Reads the timeline if requested. {@code in} holds the bytes read so far, positioned after the
-   * summary.
-   */
-  private static Optional<SegmentTimeline> timeline(
-      FileChannel file, ByteBuffer in, Summary summary, TimelineFilter filter) throws IOException {
-    int bytes = summary.timelineBytes();
-    int start = in.position();
-    if (bytes < 0 || !filter.shouldRead(summary)) {
-      return Optional.empty();
+  private static void require(boolean condition) {
+    if (!condition) {
+      throw new IllegalArgumentException("not a timeline file of this segment");
     }
-    if (in.remaining() >= bytes) {
-      return decode(in.slice(start, bytes), summary);
-    }
-    if (file.size() < (long) start + bytes) {
-      return Optional.empty();
-    }
-    ByteBuffer timelineBuffer = ByteBuffer.allocate(bytes);
-    timelineBuffer.put(in);
-    int count = 0;
-    while (count >= 0 && timelineBuffer.hasRemaining()) {
-      count = file.read(timelineBuffer, (long) start + timelineBuffer.position());
-    }
-    return timelineBuffer.hasRemaining()
-        ? Optional.empty()
-        : decode(timelineBuffer.flip(), summary);
   }
 
-  /** Returns whether a timeline is consistent with the segment's summary. */
-  private static boolean matchesSummary(SegmentTimeline timeline, Summary summary) {
-    SegmentIndex index = summary.index();
-    TimestampHealth timestamps = index.timestamps();
-    TimelineHit first = new TimelineHit();
-    if (timeline.first(first)
-        && (first.offset() < index.baseOffset() || first.offset() >= index.nextOffset())) {
-      return false;
-    }
-    if (summary.timelineStart() > index.baseOffset()) {
-      return timeline.maxMs() <= timestamps.maxTimestampMs().orElse(-1);
-    }
-    return timeline.isEmpty() == (timestamps.recordCount() == 0)
-        && timeline.maxMs() == timestamps.maxTimestampMs().orElse(-1);
-  }
-
-  /**
-   * Marks a timeline from an older file as complete (describing every record) if possible. Older
-   * files do not list the offset gaps between records with equal timestamps. If the segment's
-   * record count shows that there are no such gaps, as it usually does, the timeline is complete.
-   * Otherwise, it is returned unchanged.
-   */
-  private static SegmentTimeline completeIfProvable(SegmentTimeline timeline, Summary summary) {
-    if (timeline.isComplete()) {
-      return timeline;
-    }
-    SegmentIndex index = summary.index();
-    long recordCount = index.timestamps().recordCount();
-    SegmentTimeline withoutGaps = timeline.assumingNoHoles();
-    boolean usesEveryOffset = recordCount == index.nextOffset() - index.baseOffset();
-    boolean countMatches =
-        summary.timelineStart() <= index.baseOffset()
-            && withoutGaps.isComplete()
-            && recordCountOf(withoutGaps) == recordCount;
-    return usesEveryOffset || countMatches ? withoutGaps : timeline;
-  }
-
-  private static long recordCountOf(SegmentTimeline timeline) {
-    RecordTally tally = new RecordTally();
-    timeline.tally(0, Long.MAX_VALUE, tally);
-    return tally.recordCount();
-  }
-
-  private static Optional<SegmentTimeline> decode(ByteBuffer bytes, Summary summary) {
-    if (IndexBytes.crcOf(bytes) != summary.timelineCrc()) {
-      return Optional.empty();
-    }
+  private static Optional<SegmentTimeline> tryLoad(Summary summary, TimelineReader.Source source) {
     try {
-      return Optional.of(TimelineFormat.read(bytes))
-          .filter(timeline -> matchesSummary(timeline, summary))
-          .map(timeline -> completeIfProvable(timeline, summary));
-    } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      return Optional.empty(); // Treat a timeline with an invalid layout as missing.
+      SegmentTimeline timeline = new TimelineReader(summary.layout().orElseThrow(), source).load();
+      return Optional.of(verified(timeline, summary.index(), summary.startOffset()));
+    } catch (UnreadablePageException e) {
+      return Optional.empty(); // The next attempt to load it has the file rebuilt.
     }
+  }
+
+  /**
+   * Loads all pages of a file whose layout is known.
+   *
+   * @throws UnreadablePageException if the file is unreadable or has another layout
+   */
+  SegmentTimeline load(TimelineLayout layout) {
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
+      return new TimelineReader(layout, source(file, ByteBuffer.allocate(0))).load();
+    } catch (IOException e) {
+      throw new UnreadablePageException("could not open " + path, e);
+    }
+  }
+
+  /** Returns a timeline, or throws {@link UnreadablePageException} if it is not the segment's. */
+  static SegmentTimeline verified(SegmentTimeline timeline, SegmentIndex index, long startOffset) {
+    TimestampHealth expected = index.timestamps();
+    long maxMs = expected.maxTimestampMs().orElse(-1);
+    boolean matches =
+        startOffset > index.baseOffset()
+            || (timeline.count(0, Long.MAX_VALUE) == expected.recordCount()
+                && timeline.maxMs() == maxMs);
+    if (!matches || !timeline.isWithin(index.baseOffset(), index.nextOffset())) {
+      throw new UnreadablePageException("the timeline does not match its segment", null);
+    }
+    return timeline;
+  }
+
+  /** Returns a source that does not read the bytes of {@code head} again. */
+  private TimelineReader.Source source(FileChannel file, ByteBuffer head) {
+    return (position, length, target) -> {
+      target.clear().limit(length);
+      try {
+        if (position + length <= head.limit()) {
+          target.put(head.slice((int) position, length)).flip();
+        } else {
+          readFully(file, position, target);
+        }
+      } catch (IOException e) {
+        throw new UnreadablePageException("could not read " + path, e);
+      }
+    };
+  }
+
+  private static ByteBuffer readFully(FileChannel file, long position, ByteBuffer target)
+      throws IOException {
+    while (target.hasRemaining()) {
+      if (file.read(target, position + target.position()) < 0) {
+        throw new EOFException();
+      }
+    }
+    return target.flip();
   }
 }

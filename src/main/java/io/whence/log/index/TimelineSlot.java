@@ -9,30 +9,21 @@ import org.jspecify.annotations.Nullable;
  * affect a reader that already has the timeline. Thread-safe.
  */
 public final class TimelineSlot {
-  private final @Nullable StoredTimeline committedFile;
+  private final @Nullable StoredTimeline stored;
   private volatile @Nullable SegmentTimeline timeline;
   private volatile boolean loadRequested;
 
-  /**
-   * The log start offset at which an attempt to remove older records from the timeline failed
-   * because the log is corrupt, or -1 if no attempt has failed.
-   */
-  private volatile long untrimmableOffset = -1;
-
-  public TimelineSlot(Optional<SegmentTimeline> timeline) {
-    this(timeline, null);
-  }
-
-  public TimelineSlot(Optional<SegmentTimeline> timeline, @Nullable StoredTimeline committedFile) {
+  public TimelineSlot(Optional<SegmentTimeline> timeline, @Nullable StoredTimeline stored) {
     this.timeline = timeline.orElse(null);
-    this.committedFile = committedFile;
+    this.stored = stored;
   }
 
-  /** Returns the file of a READ_COMMITTED timeline that can be evicted, and otherwise null. */
-  public @Nullable StoredTimeline committedFile() {
-    return committedFile;
+  /** Returns the timeline's file, or null if it has none and therefore cannot be evicted. */
+  public @Nullable StoredTimeline stored() {
+    return stored;
   }
 
+  /** Returns the timeline if it is in memory. */
   public @Nullable SegmentTimeline timeline() {
     return timeline;
   }
@@ -50,14 +41,6 @@ public final class TimelineSlot {
     if (!loadRequested) {
       loadRequested = true;
     }
-  }
-
-  public boolean isUntrimmable(long logStartOffset) {
-    return untrimmableOffset == logStartOffset;
-  }
-
-  public void setUntrimmable(long logStartOffset) {
-    untrimmableOffset = logStartOffset;
   }
 
   public boolean isLoadRequested() {

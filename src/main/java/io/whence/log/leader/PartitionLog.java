@@ -2,7 +2,6 @@ package io.whence.log.leader;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.LogSnapshot;
-import io.whence.log.LogStartTrim;
 import io.whence.log.LogWatch;
 import io.whence.log.SegmentView;
 import io.whence.log.file.EpochEntry;
@@ -15,11 +14,9 @@ import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -119,17 +116,14 @@ public final class PartitionLog {
    * @throws WhenceException {@code OFFSET_OUT_OF_RANGE} if the offset is above the high watermark
    */
   public long trim(long newLogStartOffset, LogStartStore store) throws IOException {
-    long logStartOffset;
     synchronized (lock) {
       writer.requireOpen();
       if (newLogStartOffset > segments.highWatermark()) {
         throw aboveHighWatermark(newLogStartOffset);
       }
       raiseLogStartOffset(newLogStartOffset, "trim", store);
-      logStartOffset = segments.logStartOffset();
+      return segments.logStartOffset();
     }
-    trimLoadedTimeline();
-    return logStartOffset;
   }
 
   @GuardedBy("lock")
@@ -223,60 +217,7 @@ public final class PartitionLog {
    *     segments not yet replaced are also unchanged; {@code DRAINING} if the log is closed
    */
   public long compact(RecordRetentionFilter filter) throws IOException {
-    long removed = compactor.compact(filter);
-    trimLoadedTimeline();
-    return removed;
-  }
-
-  /**
-   * Removes the records below the log start offset from the first segment's timeline, if that
-   * timeline is in memory. Reads the log outside the lock, and does nothing if the log start offset
-   * changes concurrently.
-   */
-  public void trimLoadedTimeline() {
-    LogSnapshot current = snapshot();
-    Optional<SegmentView> firstSegment = LogStartTrim.segmentNeedingTrim(current);
-    if (firstSegment.isEmpty()) {
-      return;
-    }
-    if (firstSegment.get().equals(current.segment(current.segmentCount() - 1))) {
-      trimActiveTimeline(firstSegment.get(), current.logStartOffset());
-    } else {
-      LogStartTrim.of(firstSegment.get(), current.logStartOffset(), Long.MAX_VALUE)
-          .map(SegmentTimeline::packed)
-          .ifPresent(
-              trimmedTimeline ->
-                  replaceSealedTimeline(current, firstSegment.get(), trimmedTimeline));
-    }
-  }
-
-  private void trimActiveTimeline(SegmentView firstSegment, long logStartOffset) {
-    // A timeline may omit records whose timestamps do not exceed an earlier record's. Once that
-    // earlier record is deleted, they can become lookup results, so they must be read again.
-    long validFromOffset =
-        firstSegment.timeline().orElse(SegmentTimeline.EMPTY).firstExactOffset(logStartOffset);
-    LogStartTrim.rereadRecords(firstSegment, logStartOffset, validFromOffset)
-        .ifPresent(
-            rereadRecords -> {
-              synchronized (lock) {
-                if (!writer.isStopped()
-                    && segments.trimActiveTimeline(
-                        logStartOffset, validFromOffset, rereadRecords)) {
-                  writer.publish();
-                }
-              }
-            });
-  }
-
-  private void replaceSealedTimeline(
-      LogSnapshot current, SegmentView firstSegment, SegmentTimeline trimmedTimeline) {
-    synchronized (lock) {
-      if (!writer.isStopped()
-          && segments.replaceSealedTimeline(
-              firstSegment, current.logStartOffset(), trimmedTimeline)) {
-        writer.publish();
-      }
-    }
+    return compactor.compact(filter);
   }
 
   /** Waits for pending appends, then flushes and closes the log. */

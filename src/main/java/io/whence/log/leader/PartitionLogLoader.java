@@ -113,7 +113,8 @@ public final class PartitionLogLoader {
             path,
             baseOffset,
             nextBaseOffset == null ? Long.MAX_VALUE : nextBaseOffset,
-            new LoadedSegment.StoredOffsets(recoveryPoint, logStartOffset),
+            new LoadedSegment.Recovery(
+                recoveryPoint, context.environment().memory().timelines().maxTimelineBytesAtOpen()),
             context);
     if (lastLoaded.isPresent()) {
       recoverSealed(lastLoaded.get(), logStartOffset);
@@ -127,7 +128,10 @@ public final class PartitionLogLoader {
 
   private void recoverSealed(UncheckedSegment sealed, long logStartOffset) throws IOException {
     recoverTail(sealed.loaded(), sealed.acknowledgedEnd(), logStartOffset);
-    LogSegment segment = sealed.loaded().segment();
+    seal(sealed.loaded().segment());
+  }
+
+  private void seal(LogSegment segment) {
     segment.closeForAppends();
     repairIndexes(segment);
     if (segment.releaseBlockIndex(context.environment().memory())) {
@@ -222,7 +226,10 @@ public final class PartitionLogLoader {
     }
   }
 
-  /** Adds a new active segment if needed, so that appends never reuse an acknowledged offset. */
+  /**
+   * Adds a new active segment if appends would otherwise reuse an acknowledged offset, or if the
+   * last segment was too large to be loaded with its timeline.
+   */
   private void addAppendableSegment(long logStartOffset) throws IOException {
     long end = segments.isEmpty() ? 0 : segments.get(segments.size() - 1).nextOffset();
     TreeSet<Long> ends = new TreeSet<>(List.of(end, logStartOffset));
@@ -235,9 +242,14 @@ public final class PartitionLogLoader {
               + logStartOffset
               + "; resuming at the log start");
     }
-    if (segments.isEmpty() || ends.last() > end) {
+    Optional<LogSegment> oversized =
+        lastLoaded
+            .map(last -> last.loaded().segment())
+            .filter(last -> last.view().timeline().isEmpty());
+    if (segments.isEmpty() || ends.last() > end || oversized.isPresent()) {
       segments.add(LogSegment.create(context, ends.last()));
     }
+    oversized.ifPresent(this::seal);
   }
 
   /**

@@ -1,12 +1,15 @@
 package io.whence.log.preload;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.whence.log.LogStartTrim;
+import io.whence.log.index.BlockIndexCache;
+import io.whence.log.index.LogMemory;
+import io.whence.log.index.PageFile;
 import io.whence.log.index.PreloadEvents;
 import io.whence.log.index.SegmentSealer;
+import io.whence.log.index.StoredTimeline;
 import io.whence.log.index.TimelineBudget;
-import io.whence.log.index.TimelineSlot;
 import io.whence.log.preload.PreloadPlan.Candidate;
+import io.whence.model.ErrorReason;
 import io.whence.model.ScanInterval;
 import io.whence.model.WhenceException;
 import io.whence.timeline.SegmentTimeline;
@@ -33,8 +36,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * limits the indexes that cannot be evicted. Invariant: the indexes fit into the budget, unless it
  * is too small for {@link SegmentSealer#MIN_SEAL_BYTES} per log. Thread-safe.
  *
- * <p>A <i>complete</i> timeline describes every record. A <i>lookup-only</i> timeline is smaller,
- * and supports only timestamp lookups.
+ * <p>Of the timelines that do not fit, a pass loads the page directories, which may take three
+ * quarters of the block index cache. It also has {@link TimelineRebuilds} replace unusable files.
  */
 public final class Preload implements TimelineBudget {
   /** The maximum number of progress reports during startup. */
@@ -45,9 +48,6 @@ public final class Preload implements TimelineBudget {
    * with the current log sizes.
    */
   private static final int LOADS_PER_PASS = 100;
-
-  /** The number of passes to skip before retrying a load after a transient failure. */
-  private static final int BACKOFF_PASSES = 5;
 
   /** Keeps a tiny budget from causing a new plan for every append. */
   private static final long MIN_GROWTH_BYTES = 16 << 10;
@@ -61,18 +61,19 @@ public final class Preload implements TimelineBudget {
   private final PreloadEvents events;
   private final SegmentSealer sealer;
   private final SegmentSummaries summaries;
+  private final BlockIndexCache cache;
+  private final Backoff backoff = new Backoff();
+  private final TimelineRebuilds rebuilds;
   private final List<PreloadSource> sources = new CopyOnWriteArrayList<>();
 
   /** The total size of the timelines that were loaded while their segments were being opened. */
   private final AtomicLong loadedAtOpenBytes = new AtomicLong();
 
   /**
-   * The total size of the timelines that have no file, such as the READ_COMMITTED timelines of
-   * archives (broker log directories that are opened read-only).
+   * The total size of the timelines that have no file, such as those of an archive without a cache
+   * directory.
    */
   private final AtomicLong reservedBytes = new AtomicLong();
-
-  private final AtomicLong passCount = new AtomicLong();
 
   private volatile boolean stopped;
   private volatile PreloadStatus status;
@@ -84,19 +85,41 @@ public final class Preload implements TimelineBudget {
 
   private volatile boolean hasDeferredLoads;
 
-  /** Creates a budget. {@code background} runs the {@link SegmentSealer}. */
+  /** Creates a budget with a block index cache of the default size. */
   public Preload(PreloadOptions options, PreloadEvents events, Executor background) {
+    this(options, LogMemory.defaults().blocks(), events, background);
+  }
+
+  /** Creates a budget. {@code background} runs the {@link SegmentSealer}. */
+  public Preload(
+      PreloadOptions options, BlockIndexCache cache, PreloadEvents events, Executor background) {
     this.options = options;
+    this.cache = cache;
+    this.rebuilds = new TimelineRebuilds(events, backoff, () -> stopped);
     this.events = events;
     this.summaries = new SegmentSummaries(options.summaryBytes(), sources, events);
     this.status =
-        new PreloadStatus(false, 0, 0, 0, 0, 0, options.memoryBytes(), 0, options.summaryBytes());
+        new PreloadStatus(
+            false,
+            0,
+            0,
+            0,
+            0,
+            options.memoryBytes(),
+            0,
+            options.summaryBytes(),
+            new PreloadStatus.Files(0, 0, 0));
     this.sealer =
         new SegmentSealer(
             options.pinnedLimitBytes(),
             SegmentSealer.MIN_SEAL_BYTES,
             background,
             this::evictIfGrown);
+  }
+
+  /** Returns the memory that logs share under this budget. */
+  public LogMemory memory() {
+    return new LogMemory(cache, this);
   }
 
   @Override
@@ -133,17 +156,14 @@ public final class Preload implements TimelineBudget {
   public Optional<String> warning() {
     PreloadStatus current = status;
     int unloaded = options.mode() == PreloadOptions.Mode.LAZY ? 0 : current.unloadedCount();
-    if (!current.initialLoadFinished() || unloaded + current.lookupOnlyCount() == 0) {
+    if (!current.initialLoadFinished() || unloaded == 0) {
       return Optional.empty();
     }
     return Optional.of(
-        (unloaded > 0 ? unloaded : current.lookupOnlyCount())
+        unloaded
             + " of "
             + (current.loadedCount() + current.unloadedCount())
-            + " segments across all sources are "
-            + (unloaded > 0
-                ? "not in memory, so lookups in them read from disk; "
-                : "in memory only for timestamp lookups, so other queries read from disk; ")
+            + " segments across all sources are not in memory, so lookups in them read from disk; "
             + current.loadedBytes()
             + " bytes of whence.preload.memory="
             + current.budgetBytes()
@@ -209,7 +229,12 @@ public final class Preload implements TimelineBudget {
     plannedAtMs = nowMs;
     summaries.measure();
     PreloadPlan plan =
-        PreloadPlan.of(sources, options, reservedBytes.get() + sealer.pinnedBytes(), nowMs);
+        PreloadPlan.of(
+            sources,
+            options,
+            reservedBytes.get() + sealer.pinnedBytes(),
+            cache.maxBytes() / 4 * 3,
+            nowMs);
     evict(plan);
     return plan;
   }
@@ -301,53 +326,56 @@ public final class Preload implements TimelineBudget {
         MIN_PASS_INTERVAL, awaitsRequests ? 0 : last.loadedCount() + last.unloadedCount());
   }
 
-  /** Runs one pass, which may read files. Returns whether more timelines remain to be loaded. */
+  /**
+   * Runs one pass, which may read and rebuild files. Returns whether more work remains. Only one
+   * thread may run passes.
+   */
   public boolean runPass(long nowMs) {
     summaries.enforce();
     sealer.schedule(); // Retries the failed work of idle logs.
+    backoff.beginPass();
+    Progress progress = planAndLoad(nowMs);
+    // A rebuild scans a whole segment, so it must not hold the lock that writers need to evict.
+    if (rebuilds.run(progress.plan().toRebuild())) {
+      planAndLoad(nowMs);
+      return true;
+    }
+    return progress.hasMore();
+  }
 
+  private record Progress(PreloadPlan plan, boolean hasMore) {}
+
+  private Progress planAndLoad(long nowMs) {
     synchronized (passLock) {
-      long pass = passCount.incrementAndGet();
-      trimTimelines();
       PreloadPlan plan = planAndEvict(nowMs);
       long usedBytes = plan.nonEvictableBytes() + loadedBytes(plan.toKeep());
-      int loadsLeft = Math.max(LOADS_PER_PASS, plan.toKeep().size() / 8);
+      int loadsLeft = Math.max(LOADS_PER_PASS, (plan.toKeep().size() + plan.toPage().size()) / 8);
       for (Candidate candidate : plan.toKeep()) {
-        if (!candidate.isLoaded() && mayLoad(candidate, pass, loadsLeft)) {
+        if (!candidate.isLoaded() && mayLoad(candidate, loadsLeft)) {
           usedBytes += load(candidate, options.plannedBytes() - usedBytes);
           loadsLeft--;
         }
       }
-      for (Candidate candidate : plan.toKeep()) {
-        if (candidate.needsUpgrade() && mayLoad(candidate, pass, loadsLeft)) {
-          usedBytes += upgradeToCompleteTimeline(candidate, options.plannedBytes() - usedBytes);
+      for (Candidate candidate : plan.toPage()) {
+        PageFile pages = candidate.stored().pages();
+        if (pages != null && !pages.isDirectoryLoaded() && mayLoad(candidate, loadsLeft)) {
+          if (!pages.loadDirectory()) {
+            onLoadFailed(candidate);
+          }
           loadsLeft--;
         }
       }
       publishStatus(plan, status.initialLoadFinished());
-      return loadsLeft == 0;
+      return new Progress(plan, loadsLeft == 0);
     }
   }
 
-  private boolean mayLoad(Candidate candidate, long pass, int loadsLeft) {
+  private boolean mayLoad(Candidate candidate, int loadsLeft) {
     return !stopped
         && loadsLeft > 0
         && !hasOutgrownPlan()
-        && !candidate.files().isTimelineLoadingSuspended(pass);
-  }
-
-  /**
-   * Trims the timelines that still contain records below the log start offset, such as those of
-   * active segments.
-   */
-  private void trimTimelines() {
-    for (PreloadSource source : sources) {
-      for (PreloadSource.Log log : source.preloadedLogs()) {
-        if (!stopped && LogStartTrim.segmentNeedingTrim(log.snapshot()).isPresent()) {
-          log.trimFirstTimeline().run();
-        }
-      }
-    }
+        && candidate.isReadable()
+        && backoff.allows(candidate.stored());
   }
 
   private static long loadedBytes(List<Candidate> candidates) {
@@ -356,86 +384,67 @@ public final class Preload implements TimelineBudget {
 
   @GuardedBy("passLock")
   private void evict(PreloadPlan plan) {
-    for (Candidate candidate : plan.toKeep()) {
-      if (candidate.lookupOnly()) {
-        TimelineSlot slot = candidate.view().slot();
-        slot.set(candidate.view().timeline().map(SegmentTimeline::forLookups));
-      }
-    }
     for (Candidate candidate : plan.toEvict()) {
-      TimelineSlot slot = candidate.view().slot();
-      if (slot.evict()) {
-        events.onEvicted(candidate.log().partition(), candidate.view().index().baseOffset());
+      if (candidate.view().slot().evict()) {
+        events.onEvicted(candidate.partition(), candidate.baseOffset());
       }
     }
+    long directoryBytes = 0;
+    for (Candidate candidate : plan.toPage()) {
+      PageFile pages = candidate.stored().pages();
+      directoryBytes += pages == null ? 0 : pages.directoryBytes();
+    }
+    plan.directoriesToEvict().forEach(PageFile::evictDirectory);
+    cache.setReservedBytes(directoryBytes);
   }
 
   /** Loads a timeline if it fits into the free memory, and returns the number of bytes used. */
   private long load(Candidate candidate, long freeBytes) {
-    try {
-      SegmentTimeline stored = candidate.read(false);
-      boolean useLookupOnly = candidate.lookupOnly() || stored.sizeInBytes() > freeBytes;
-      return install(candidate, useLookupOnly ? stored.forLookups() : stored, freeBytes);
-    } catch (WhenceException e) {
-      reportFailure(candidate, e, candidate.files()::setTimelineUnreadable);
-      return 0;
-    }
-  }
-
-  /**
-   * Replaces an incomplete timeline with the complete one, and returns the number of additional
-   * bytes used. If this fails, the incomplete timeline stays in use.
-   */
-  private long upgradeToCompleteTimeline(Candidate candidate, long freeBytes) {
-    try {
-      return install(candidate, candidate.read(true), freeBytes);
-    } catch (WhenceException e) {
-      reportFailure(candidate, e, candidate.files()::setUpgradeFailed);
-      return 0;
-    }
-  }
-
-  private long install(Candidate candidate, SegmentTimeline timeline, long freeBytes) {
-    long growth = timeline.sizeInBytes() - candidate.view().slot().sizeInBytes();
-    if (growth > freeBytes) {
+    if (candidate.stored().memoryBytes() > freeBytes) {
       return 0; // The plan used an estimated size. The next plan will use the exact size.
     }
-    candidate.view().slot().set(Optional.of(timeline));
-    events.onLoaded(candidate.log().partition(), candidate.view().index().baseOffset());
-    // The log start may have moved into this segment since the plan's snapshot.
-    candidate.log().trimFirstTimeline().run();
-    return growth;
+    Optional<SegmentTimeline> timeline = candidate.stored().load();
+    if (timeline.isEmpty()) {
+      onLoadFailed(candidate);
+      return 0;
+    }
+    candidate.view().slot().set(timeline);
+    events.onLoaded(candidate.partition(), candidate.baseOffset());
+    return timeline.get().sizeInBytes();
   }
 
-  private void reportFailure(Candidate candidate, WhenceException failure, Runnable stopRetrying) {
-    if (failure.reason().isRetriable()) {
-      candidate.files().suspendTimelineLoading(passCount.get() + BACKOFF_PASSES);
-    } else {
-      stopRetrying.run();
+  /** A corrupt file is rebuilt instead of being reported, and a closed one is no longer needed. */
+  private void onLoadFailed(Candidate candidate) {
+    if (candidate.isReadable()) {
+      backoff.suspend(candidate.stored());
+      events.onLoadFailed(
+          candidate.partition(),
+          candidate.baseOffset(),
+          WhenceException.of(
+              ErrorReason.STORAGE_ERROR,
+              "could not open the time index of " + candidate.view().file().path()));
     }
-    events.onLoadFailed(
-        candidate.log().partition(), candidate.view().index().baseOffset(), failure);
   }
 
   @GuardedBy("passLock")
   private void publishStatus(PreloadPlan plan, boolean initialLoadFinished) {
     int loaded = plan.nonEvictableCount();
-    int lookupOnly = 0;
+
     int unloaded = 0;
     int failed = 0;
     long bytes = plan.nonEvictableBytes();
     for (List<Candidate> candidates : List.of(plan.toKeep(), plan.toEvict())) {
       for (Candidate candidate : candidates) {
         bytes += candidate.view().slot().sizeInBytes();
-        if (candidate.isCommitted()) {
+        if (candidate.stored().isCommitted()) {
           continue;
         }
         if (candidate.isLoaded()) {
           loaded++;
-          lookupOnly += candidate.lookupOnly() ? 1 : 0;
+
         } else {
           unloaded++;
-          failed += candidate.files().isTimelineUnreadable() ? 1 : 0;
+          failed += candidate.stored().state() == StoredTimeline.State.UNBUILDABLE ? 1 : 0;
         }
       }
     }
@@ -443,13 +452,13 @@ public final class Preload implements TimelineBudget {
         new PreloadStatus(
             initialLoadFinished,
             loaded,
-            lookupOnly,
             unloaded,
             failed,
             bytes,
             options.memoryBytes(),
             summaries.usedBytes(),
-            options.summaryBytes());
+            options.summaryBytes(),
+            plan.fileStatus());
   }
 
   /** Prevents further loads. */

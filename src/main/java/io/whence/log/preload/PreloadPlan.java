@@ -1,95 +1,64 @@
 package io.whence.log.preload;
 
-import io.whence.log.CommittedFile;
+import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
-import io.whence.log.index.IndexFiles;
-import io.whence.log.index.StoredBlocks;
+import io.whence.log.index.PageFile;
 import io.whence.log.index.StoredTimeline;
-import io.whence.timeline.SegmentTimeline;
+import io.whence.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * Decides which timelines to keep in memory. A <i>complete</i> timeline describes every record, and
- * a smaller <i>lookup-only</i> one ({@link SegmentTimeline#forLookups}) supports only timestamp
- * lookups. Immutable.
+ * Decides what each stored timeline keeps in memory. The newest ones are loaded whole, in the
+ * memory that pinned indexes leave. The next ones keep their page directory, and the oldest keep
+ * nothing. Each list is ordered newest first. Immutable.
  *
- * <p>The memory that pinned indexes leave is assigned newest segment first. The first half goes to
- * complete timelines, so that recent windows need no file. The rest goes to lookup-only timelines,
- * and whatever they leave completes them.
- *
- * @param nonEvictableBytes the size of the indexes that cannot be evicted: those of active and
- *     corrupt segments, and the READ_COMMITTED timelines of archives (broker log directories that
- *     are opened read-only)
+ * @param nonEvictableBytes the size of the indexes that have no file, such as those of active and
+ *     corrupt segments
  * @param nonEvictableCount the number of segments with such an index
- * @param toKeep the timelines to keep in memory, newest first
- * @param toEvict the remaining timelines, newest first
+ * @param toKeep the timelines to keep in memory
+ * @param toEvict the remaining timelines
+ * @param toPage those of {@code toEvict} whose directory is kept in memory
+ * @param directoriesToEvict the directories that are in memory and not part of the plan
  */
 record PreloadPlan(
     long nonEvictableBytes,
     int nonEvictableCount,
     List<Candidate> toKeep,
-    List<Candidate> toEvict) {
+    List<Candidate> toEvict,
+    List<Candidate> toPage,
+    List<PageFile> directoriesToEvict) {
 
   /**
-   * A segment whose timeline can be evicted and loaded again.
+   * A segment's timeline that can be evicted and loaded again.
    *
    * @param newestMs the largest timestamp, capped at the current time so that a future timestamp
    *     does not make the segment look newer
-   * @param lookupOnly true if only the segment's lookup-only timeline fits into the budget
    */
   record Candidate(
       String source,
-      PreloadSource.Log log,
+      TopicPartition partition,
       SegmentView view,
-      StoredTimeline files,
-      long newestMs,
-      boolean lookupOnly) {
-    Candidate withLookupOnly(boolean isLookupOnly) {
-      return new Candidate(source, log, view, files, newestMs, isLookupOnly);
-    }
+      StoredTimeline stored,
+      long newestMs) {
 
-    /** Returns whether this is a segment's second timeline, for READ_COMMITTED lookups. */
-    boolean isCommitted() {
-      return files instanceof CommittedFile;
-    }
-
-    /** Reads the stored timeline, which may be incomplete unless {@code complete} is set. */
-    SegmentTimeline read(boolean complete) {
-      if (files instanceof IndexFiles indexes) {
-        return complete ? indexes.readCompleteTimeline() : indexes.readTimeline();
-      }
-      return ((CommittedFile) files).readTimeline(log.snapshot(), view);
+    long baseOffset() {
+      return view.index().baseOffset();
     }
 
     boolean isLoaded() {
-      return view.timeline().isPresent();
+      return view.slot().timeline() != null;
     }
 
-    /**
-     * Returns whether the loaded timeline is incomplete and should be upgraded, because the
-     * complete timeline fits into the budget.
-     */
-    boolean needsUpgrade() {
-      SegmentTimeline loaded = view.slot().timeline();
-      return loaded != null && !loaded.isComplete() && !lookupOnly && !files.hasUpgradeFailed();
+    boolean isReadable() {
+      return stored.state() == StoredTimeline.State.READABLE;
     }
 
-    long lookupOnlyBytes() {
-      SegmentTimeline loaded = view.slot().timeline();
-      return loaded == null ? files.lookupMemoryBytes() : loaded.lookupSizeInBytes();
-    }
-
-    long completeBytes() {
-      SegmentTimeline loaded = view.slot().timeline();
-      if (loaded == null) {
-        return files.timelineMemoryBytes();
-      }
-      return loaded.isComplete() || files.hasUpgradeFailed()
-          ? loaded.sizeInBytes()
-          : files.completeMemoryBytes();
+    /** Returns whether the timeline is loaded, or can be loaded now or after a rebuild. */
+    boolean isLoadable() {
+      return isLoaded() || isReadable() || stored.needsRebuild();
     }
 
     /** Returns whether the timeline is already loaded or a lookup has requested it. */
@@ -100,13 +69,27 @@ record PreloadPlan(
 
   /** Creates a plan for all logs of all sources. */
   static PreloadPlan of(
-      List<PreloadSource> sources, PreloadOptions options, long nonEvictableBytes, long nowMs) {
+      List<PreloadSource> sources,
+      PreloadOptions options,
+      long nonEvictableBytes,
+      long directoryBytes,
+      long nowMs) {
     Inventory inventory = new Inventory(nowMs);
     for (PreloadSource source : sources) {
       source.preloadedLogs().forEach(log -> inventory.add(source.name(), log));
     }
     inventory.candidates.sort(Comparator.comparingLong(Candidate::newestMs).reversed());
-    return allocateBudget(inventory, nonEvictableBytes, options);
+    PreloadPlan plan =
+        new PreloadPlan(
+            nonEvictableBytes,
+            inventory.nonEvictableCount,
+            new ArrayList<>(),
+            new ArrayList<>(),
+            new ArrayList<>(),
+            new ArrayList<>());
+    plan.allocateTimelines(inventory.candidates, options);
+    plan.allocateDirectories(directoryBytes);
+    return plan;
   }
 
   /** Collects the segments of all logs, separating evictable timelines from the others. */
@@ -120,74 +103,93 @@ record PreloadPlan(
     }
 
     void add(String source, PreloadSource.Log log) {
-      int count = log.snapshot().segmentCount();
+      LogSnapshot snapshot = log.snapshot();
+      int count = snapshot.segmentCount();
       for (int i = 0; i < count; i++) {
-        SegmentView view = log.snapshot().segment(i);
-        boolean belowLogStart = view.index().nextOffset() <= log.snapshot().logStartOffset();
-        if (belowLogStart && i + 1 < count) {
+        SegmentView view = snapshot.segment(i);
+        if (view.index().nextOffset() <= snapshot.logStartOffset() && i + 1 < count) {
           view.slot().evict();
-        } else if (view.index().blocks() instanceof StoredBlocks stored) {
-          add(source, log, view, stored.files());
         } else {
-          nonEvictableCount++;
+          add(source, log.partition(), view);
         }
       }
-      for (SegmentView view : log.snapshot().storedCommittedViews()) {
-        add(source, log, view, Objects.requireNonNull(view.slot().committedFile()));
-      }
+      snapshot.storedCommittedViews().forEach(view -> add(source, log.partition(), view));
     }
 
-    private void add(String source, PreloadSource.Log log, SegmentView view, StoredTimeline files) {
-      long newestMs = Math.min(view.index().timestamps().maxMs(), nowMs);
-      candidates.add(new Candidate(source, log, view, files, newestMs, false));
+    private void add(String source, TopicPartition partition, SegmentView view) {
+      StoredTimeline stored = view.slot().stored();
+      if (stored == null) {
+        nonEvictableCount++;
+      } else {
+        long newestMs = Math.min(view.index().timestamps().maxMs(), nowMs);
+        candidates.add(new Candidate(source, partition, view, stored, newestMs));
+      }
     }
   }
 
-  private static PreloadPlan allocateBudget(
-      Inventory inventory, long nonEvictableBytes, PreloadOptions options) {
+  private void allocateTimelines(List<Candidate> candidates, PreloadOptions options) {
     long capacity = options.plannedBytes() - nonEvictableBytes;
     long free = capacity;
-    List<Candidate> toKeep = new ArrayList<>();
-    List<Candidate> toEvict = new ArrayList<>();
-    boolean budgetExhausted = false;
-    for (Candidate candidate : inventory.candidates) {
-      boolean requested = options.mode() != PreloadOptions.Mode.LAZY || candidate.isRequested();
-      if (!requested || budgetExhausted || candidate.files().isTimelineUnreadable()) {
+    boolean isExhausted = false;
+    for (Candidate candidate : candidates) {
+      boolean isRequested = options.mode() != PreloadOptions.Mode.LAZY || candidate.isRequested();
+      long bytes = candidate.view().timelineBytes();
+      if (!isRequested || isExhausted || !candidate.isLoadable()) {
         toEvict.add(candidate);
-      } else if (candidate.lookupOnlyBytes() > free) {
+      } else if (bytes > free) {
         // The first timeline that does not fit ends the allocation. The exception is a timeline
         // that is larger than the whole budget, which is skipped so that older segments can still
         // be loaded.
-        budgetExhausted = candidate.lookupOnlyBytes() <= capacity;
+        isExhausted = bytes <= capacity;
         toEvict.add(candidate);
-      } else if (free - candidate.completeBytes() >= capacity / 2) {
-        free -= candidate.completeBytes();
-        toKeep.add(candidate);
       } else {
-        free -= candidate.lookupOnlyBytes();
-        toKeep.add(candidate.withLookupOnly(true));
+        free -= bytes;
+        toKeep.add(candidate);
       }
     }
-    return new PreloadPlan(
-        nonEvictableBytes,
-        inventory.nonEvictableCount,
-        allocateCompleteTimelines(toKeep, free),
-        toEvict);
   }
 
-  private static List<Candidate> allocateCompleteTimelines(List<Candidate> toKeep, long freeBytes) {
-    long free = freeBytes;
-    List<Candidate> planned = new ArrayList<>(toKeep.size());
-    for (Candidate candidate : toKeep) {
-      long extra = Math.max(0, candidate.completeBytes() - candidate.lookupOnlyBytes());
-      if (candidate.lookupOnly() && extra <= free) {
-        free -= extra;
-        planned.add(candidate.withLookupOnly(false));
+  private void allocateDirectories(long capacity) {
+    toKeep.forEach(this::evictDirectory);
+    long free = capacity;
+    for (Candidate candidate : toEvict) {
+      PageFile pages = candidate.stored().pages();
+      boolean isWanted = pages != null && pages.directoryBytes() <= capacity;
+      free -= pages != null && isWanted ? pages.directoryBytes() : 0;
+      if (isWanted && free >= 0) {
+        toPage.add(candidate);
       } else {
-        planned.add(candidate);
+        evictDirectory(candidate);
       }
     }
-    return planned;
+  }
+
+  private void evictDirectory(Candidate candidate) {
+    PageFile pages = candidate.stored().pages();
+    if (pages != null && pages.isDirectoryLoaded()) {
+      directoriesToEvict.add(pages);
+    }
+  }
+
+  /** Returns the timelines whose file is unusable now, newest first. */
+  List<Candidate> toRebuild() {
+    return Stream.concat(toKeep.stream(), toEvict.stream())
+        .filter(candidate -> candidate.stored().needsRebuild())
+        .toList();
+  }
+
+  PreloadStatus.Files fileStatus() {
+    long directoryBytes = 0;
+    int unloaded = 0;
+    for (Candidate candidate : toEvict) {
+      PageFile pages = candidate.stored().pages();
+      if (pages != null && pages.isDirectoryLoaded()) {
+        directoryBytes += pages.directoryBytes();
+      } else if (pages != null) {
+        unloaded++;
+      }
+    }
+    return new PreloadStatus.Files(toRebuild().size(), directoryBytes, unloaded);
   }
 
   /** Returns the segments whose timelines must be loaded before startup completes. */
@@ -200,9 +202,8 @@ record PreloadPlan(
         options.mode() == PreloadOptions.Mode.ALL ? Long.MIN_VALUE : newestMs - options.recentMs();
     return toKeep.stream()
         .filter(candidate -> candidate.newestMs() >= fromMs)
-        // A timeline without a file must be rebuilt, which can require scanning many GiB, so
-        // startup does not wait for it.
-        .filter(candidate -> candidate.isLoaded() || candidate.files().hasTimelineFile())
+        // Rebuilding a file can require scanning many GiB, so startup does not wait for it.
+        .filter(candidate -> candidate.isLoaded() || candidate.isReadable())
         .toList();
   }
 }

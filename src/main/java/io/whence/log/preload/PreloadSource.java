@@ -17,19 +17,13 @@ public interface PreloadSource {
   /**
    * A partition's log.
    *
-   * @param trimFirstTimeline a callback that runs after each timeline load and trims the first
-   *     segment's timeline to the log start offset
    * @param shrink deletes up to the given number of the oldest segments if their records are also
    *     available elsewhere, and returns whether it did
    */
-  record Log(
-      TopicPartition partition,
-      LogSnapshot snapshot,
-      Runnable trimFirstTimeline,
-      IntPredicate shrink) {
+  record Log(TopicPartition partition, LogSnapshot snapshot, IntPredicate shrink) {
     /** Describes a log that must keep all its segments. */
-    public Log(TopicPartition partition, LogSnapshot snapshot, Runnable trimFirstTimeline) {
-      this(partition, snapshot, trimFirstTimeline, count -> false);
+    public Log(TopicPartition partition, LogSnapshot snapshot) {
+      this(partition, snapshot, count -> false);
     }
   }
 }

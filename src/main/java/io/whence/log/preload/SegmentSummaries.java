@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Limits the memory that segments need even while their timelines are evicted: their offset and
- * time ranges, file names and aborted transactions. Thread-safe.
+ * time ranges, file names, and the aborted transactions that span several of them. Thread-safe.
  *
  * <ul>
  *   <li>Above a quarter of the limit, replicas merge their small segments.

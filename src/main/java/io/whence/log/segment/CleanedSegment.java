@@ -157,7 +157,7 @@ public final class CleanedSegment {
   }
 
   public LogSegment asSegment(long nowMs) {
-    return new LogSegment(directory, file, builder, nowMs, LogSegment.Checkpoint.NONE);
+    return new LogSegment(directory, file, builder, nowMs, IndexCheckpoint.NONE);
   }
 
   public void discard(Exception cause) {

@@ -26,12 +26,15 @@ public record LoadedSegment(
     LogSegment segment, List<Damage> damages, Optional<Damage> tail, List<String> warnings) {
 
   /**
-   * The checkpointed offsets of a log.
+   * How to recover a log's segments.
    *
    * @param recoveryPoint data from this offset onward may be only partly written because of a crash
-   * @param logStartOffset the earliest offset that a client may read, inclusive
+   * @param maxTimelineBytes a segment whose timeline would be larger is loaded without it
    */
-  public record StoredOffsets(long recoveryPoint, long logStartOffset) {}
+  public record Recovery(long recoveryPoint, long maxTimelineBytes) {
+    /** A replica's segments are small, and are fsynced before their indexes are written. */
+    public static final Recovery OF_REPLICA = new Recovery(Long.MAX_VALUE, Long.MAX_VALUE);
+  }
 
   /**
    * Reads a segment without modifying it.
@@ -39,7 +42,7 @@ public record LoadedSegment(
    * @param endOffset the next segment's base offset; {@link Long#MAX_VALUE} if there is none
    */
   public static LoadedSegment load(
-      Path path, long baseOffset, long endOffset, StoredOffsets stored, LogContext context)
+      Path path, long baseOffset, long endOffset, Recovery recovery, LogContext context)
       throws IOException {
     SegmentFile file = context.writableFile(path);
     long size = Files.size(path);
@@ -53,13 +56,13 @@ public record LoadedSegment(
             file,
             baseOffset,
             size,
-            stored.logStartOffset(),
+            recovery.maxTimelineBytes(),
             context.config().getInt(LogSetting.INDEX_INTERVAL_BYTES));
     Optional<LogSegment> sealed =
         endOffset == Long.MAX_VALUE
             ? Optional.empty()
             : checkpoint.loadSealed(
-                endOffset, endOffset > stored.recoveryPoint(), context.environment().memory());
+                endOffset, endOffset > recovery.recoveryPoint(), context.environment().memory());
     LoadedSegment loaded =
         sealed
             .map(segment -> new LoadedSegment(segment, List.of(), Optional.empty(), List.of()))
@@ -81,6 +84,7 @@ public record LoadedSegment(
       resumed = checkpoint.stateAtSegmentStart();
       result = scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.STOP, endOffset);
     }
+    resumed.builder().limitTimeline(Long.MAX_VALUE);
     LogSegment segment =
         new LogSegment(
             checkpoint.directory(), file, resumed.builder(), context.nowMs(), resumed.checkpoint());

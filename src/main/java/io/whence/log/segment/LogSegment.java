@@ -11,7 +11,6 @@ import io.whence.log.index.BlocksSummary;
 import io.whence.log.index.IndexFiles;
 import io.whence.log.index.KafkaIndexFiles;
 import io.whence.log.index.LogMemory;
-import io.whence.log.index.SegmentIndex;
 import io.whence.log.index.SegmentIndexBuilder;
 import io.whence.log.index.StoredBlocks;
 import io.whence.log.index.TimelineFile;
@@ -41,7 +40,7 @@ public final class LogSegment {
           SegmentNames.TIME_INDEX,
           BlockIndexFile.SUFFIX,
           TimelineFile.SUFFIX,
-          TimelineFile.SUFFIX + TimelineFile.UPGRADED_SUFFIX);
+          SegmentNames.COMMITTED);
 
   /** In a large segment, at most 1/8 of the bytes are appended between two index checkpoints. */
   private static final int CHECKPOINT_SIZE_DIVISOR = 8;
@@ -59,37 +58,19 @@ public final class LogSegment {
   private @Nullable SegmentIndexBuilder builder;
 
   private @Nullable SegmentView view;
-  private Checkpoint checkpoint;
-
-  /** The first offset that the timeline covers. See {@link Checkpoint#timelineStart}. */
-  private long timelineStart;
+  private IndexCheckpoint checkpoint;
 
   /** Set if a write failed and may have left a partial batch after the last complete batch. */
   private boolean mayHavePartialBatch;
 
   private boolean closedForAppends;
 
-  /**
-   * Describes the index files that have been written for the segment.
-   *
-   * @param sizeBytes the number of bytes of the .log file that the index files cover
-   * @param blocks the summary of the block index file; empty if there is no such file, as for a
-   *     corrupt segment
-   * @param hasTimeline whether the timeline file has also been written
-   * @param timelineStart the first offset that the in-memory timeline covers; at or below the base
-   *     offset if it covers the whole segment
-   */
-  record Checkpoint(
-      int sizeBytes, Optional<BlocksSummary> blocks, boolean hasTimeline, long timelineStart) {
-    static final Checkpoint NONE = new Checkpoint(0, Optional.empty(), false, 0);
-  }
-
   LogSegment(
       Path directory,
       SegmentFile file,
       SegmentIndexBuilder builder,
       long createdMs,
-      Checkpoint checkpoint) {
+      IndexCheckpoint checkpoint) {
     this.directory = directory;
     this.file = file;
     this.baseOffset = builder.baseOffset();
@@ -97,7 +78,6 @@ public final class LogSegment {
     this.builder = builder;
     this.createdMs = createdMs;
     this.checkpoint = checkpoint;
-    this.timelineStart = checkpoint.timelineStart();
   }
 
   private LogSegment(Path directory, SegmentView sealed) {
@@ -107,13 +87,14 @@ public final class LogSegment {
     this.indexIntervalBytes = 0;
     this.createdMs = 0;
     this.view = sealed;
-    this.checkpoint = new Checkpoint(sealed.index().sizeBytes(), Optional.empty(), true, 0);
+    this.checkpoint =
+        new IndexCheckpoint(sealed.index().sizeBytes(), Optional.empty(), Optional.empty());
   }
 
   /** Creates a read-only segment whose index files cover the whole .log file. */
   static LogSegment sealed(
       Path directory, SegmentFile file, IndexFiles files, Optional<SegmentTimeline> timeline) {
-    return new LogSegment(directory, new SegmentView(file, files.index(), timeline));
+    return new LogSegment(directory, new SegmentView(file, files, timeline));
   }
 
   /** Durably creates an empty segment. If this fails, the new file is deleted. */
@@ -140,7 +121,7 @@ public final class LogSegment {
     }
     int interval = context.config().getInt(LogSetting.INDEX_INTERVAL_BYTES);
     SegmentIndexBuilder builder = new SegmentIndexBuilder(baseOffset, interval);
-    return new LogSegment(directory, file, builder, context.nowMs(), Checkpoint.NONE);
+    return new LogSegment(directory, file, builder, context.nowMs(), IndexCheckpoint.NONE);
   }
 
   private static void discard(SegmentFile file, IOException cause) {
@@ -187,22 +168,6 @@ public final class LogSegment {
       view = current;
     }
     return current;
-  }
-
-  /**
-   * Replaces the timeline after the log start offset has moved into this segment.
-   *
-   * @param trimmedTimeline the timeline of all records from the log start offset on
-   */
-  public void setTimeline(SegmentTimeline trimmedTimeline, long logStartOffset) {
-    SegmentView current = view();
-    timelineStart = logStartOffset;
-    if (builder != null && builder.timeline().isPresent()) {
-      builder.setTimeline(trimmedTimeline);
-      view = null;
-    } else {
-      view = new SegmentView(file, current.index(), Optional.of(trimmedTimeline.packed()));
-    }
   }
 
   private SegmentIndexBuilder builder() {
@@ -329,41 +294,31 @@ public final class LogSegment {
     file.truncateAndForce(durable.index().sizeBytes());
     SegmentIndexBuilder resumed =
         SegmentIndexBuilder.resume(durable.index(), durable.timeline(), indexIntervalBytes);
-    LogSegment truncated = new LogSegment(directory, file, resumed, createdMs, checkpoint);
-    truncated.timelineStart = timelineStart;
-    return truncated;
+    return new LogSegment(directory, file, resumed, createdMs, checkpoint);
   }
 
   /**
-   * Writes the block index and timeline files, so that the next startup does not need to scan the
-   * segment. The .log file must already be fsynced. Nothing is written for a corrupt segment,
-   * because the next startup must scan it to report the corruption again.
+   * Durably writes the block index and timeline files, so that the next startup does not need to
+   * scan the segment. The .log file must already be fsynced.
    */
   public void writeCheckpoint() throws IOException {
-    IndexWrite write = newIndexWrite();
-    write.writeFiles(AtomicFile.Sync.DURABLE);
-    checkpoint = write.checkpoint();
-  }
-
-  private IndexWrite newIndexWrite() {
-    return new IndexWrite(directory, indexIntervalBytes, view(), timelineStart, closedForAppends);
+    checkpoint =
+        IndexCheckpoint.write(directory, indexIntervalBytes, view(), AtomicFile.Sync.DURABLE);
   }
 
   /** Prepares a checkpoint, or the sealing of a segment that is closed for appends. */
   public IndexWrite beginIndexWrite() throws IOException {
     flush();
-    return newIndexWrite();
+    return new IndexWrite(directory, indexIntervalBytes, view(), closedForAppends);
   }
 
-  /** Applies a write that has run, and returns whether it sealed the segment. */
-  public boolean finishIndexWrite(IndexWrite write, LogMemory memory) {
-    checkpoint = write.checkpoint();
-    if (!write.isFinal()) {
+  /** Applies the result of a write, and returns whether it sealed the segment. */
+  public boolean finishIndexWrite(IndexWrite.Result written, LogMemory memory) {
+    checkpoint = written.checkpoint;
+    if (!written.isFinal) {
       return false;
     }
-    if (timelineStart == checkpoint.timelineStart()) { // Otherwise it was trimmed meanwhile.
-      view = new SegmentView(file, view().index(), write.timeline());
-    }
+    view = written.view;
     closeForAppends();
     return releaseBlockIndex(memory);
   }
@@ -384,14 +339,9 @@ public final class LogSegment {
       return false;
     }
     BlocksSummary blocks = checkpoint.blocks().get();
-    SegmentIndex index = current.index();
-    IndexFiles files = IndexFiles.withBlocks(file, index, blocks, indexFile(), memory);
-    if (checkpoint.hasTimeline()) {
-      files.withTimeline(
-          current.slot().sizeInBytes(),
-          current.timeline().map(SegmentTimeline::lookupSizeInBytes).orElse(0L));
-    }
-    view = new SegmentView(file, files.index(), current.slot());
+    IndexFiles files =
+        new IndexFiles(file, current.index(), blocks, indexFile(), checkpoint.timeline(), memory);
+    view = new SegmentView(file, files, current.timeline());
     memory.sealer().onStored(current.slot().sizeInBytes());
     builder = null;
     return true;
@@ -437,8 +387,9 @@ public final class LogSegment {
     Path log = SegmentNames.unusedDeletedPath(directory, baseOffset());
     file.renameTo(log);
     BlockSource blocks = view().index().blocks();
-    if (blocks instanceof StoredBlocks stored) {
-      stored.files().renameForDeletion(log);
+    Optional<IndexFiles> files = view().index().files();
+    if (files.isPresent()) {
+      files.get().renameForDeletion(log);
     }
     deleteIndexes(directory, baseOffset());
     // The action must not refer to this segment, or it would keep the timeline in memory.
@@ -455,8 +406,8 @@ public final class LogSegment {
 
   /** Closes the segment's files permanently. Later reads and writes fail. */
   public void closePermanently() throws IOException {
-    if (view != null && view.index().blocks() instanceof StoredBlocks stored) {
-      stored.files().disableWrites();
+    if (view != null) {
+      view.index().files().ifPresent(IndexFiles::close);
     }
     file.closePermanently();
   }

@@ -1,6 +1,7 @@
 package io.whence.log.segment;
 
 import io.whence.log.file.SegmentNames;
+import io.whence.log.index.TimelineFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +54,9 @@ public final class PartitionFiles {
     for (String suffix : LogSegment.INDEX_SUFFIXES) {
       SegmentNames.baseOffset(name, suffix).ifPresent(indexBaseOffsets::add);
     }
-    SegmentNames.baseOffset(name, SegmentNames.COMMITTED).ifPresent(indexBaseOffsets::add);
-    if (leftoverSuffixes.stream().anyMatch(name::endsWith)) {
+
+    if (name.endsWith(TimelineFile.OBSOLETE_SUFFIX)
+        || leftoverSuffixes.stream().anyMatch(name::endsWith)) {
       leftovers.add(file);
     }
   }
@@ -70,7 +72,7 @@ public final class PartitionFiles {
     }
     indexBaseOffsets.removeAll(logs.keySet());
     for (long baseOffset : indexBaseOffsets) {
-      deleteIndexes(directory, baseOffset);
+      LogSegment.deleteIndexes(directory, baseOffset);
     }
   }
 
@@ -86,13 +88,7 @@ public final class PartitionFiles {
     while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= logStartOffset) {
       Map.Entry<Long, Path> oldest = logs.pollFirstEntry();
       Files.delete(oldest.getValue());
-      deleteIndexes(directory, oldest.getKey());
+      LogSegment.deleteIndexes(directory, oldest.getKey());
     }
-  }
-
-  /** Deletes all files derived from a segment, including its READ_COMMITTED timestamp index. */
-  public static void deleteIndexes(Path directory, long baseOffset) throws IOException {
-    LogSegment.deleteIndexes(directory, baseOffset);
-    Files.deleteIfExists(SegmentNames.path(directory, baseOffset, SegmentNames.COMMITTED));
   }
 }

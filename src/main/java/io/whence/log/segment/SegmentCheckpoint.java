@@ -7,19 +7,17 @@ import io.whence.log.index.IndexFiles;
 import io.whence.log.index.LogMemory;
 import io.whence.log.index.SegmentIndex;
 import io.whence.log.index.SegmentIndexBuilder;
-import io.whence.log.index.SegmentScanner;
+import io.whence.log.index.StoredTimeline;
 import io.whence.log.index.TimelineFile;
-import io.whence.log.segment.LogSegment.Checkpoint;
 import io.whence.record.BatchFormat;
 import io.whence.record.RecordBatch;
 import io.whence.timeline.SegmentTimeline;
-import java.io.IOException;
+import io.whence.timeline.TimelineLayout;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,16 +27,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Each segment has two Whence indexes: the {@linkplain io.whence.log.index.BlockIndex block
  * index} and the {@linkplain SegmentTimeline timeline}. A segment is <i>sealed</i> once it has been
  * rolled.
- *
- * <p>This class writes to disk in only one case: it replaces an incomplete timeline file that an
- * older release wrote.
  */
 final class SegmentCheckpoint {
+
   private final SegmentFile log;
   private final Path directory;
   private final long baseOffset;
   private final long logBytes;
-  private final long logStartOffset;
+  private final long maxTimelineBytes;
   private final BlockIndexFile blockIndexFile;
   private final TimelineFile timelineFile;
 
@@ -52,20 +48,20 @@ final class SegmentCheckpoint {
    * Creates an instance without reading any file.
    *
    * @param logBytes the size of the .log file
-   * @param logStartOffset the earliest offset that a client may read, inclusive
+   * @param maxTimelineBytes a scan keeps no larger timeline
    */
   SegmentCheckpoint(
       Path directory,
       SegmentFile log,
       long baseOffset,
       long logBytes,
-      long logStartOffset,
+      long maxTimelineBytes,
       int indexIntervalBytes) {
     this.log = log;
     this.directory = directory;
     this.baseOffset = baseOffset;
     this.logBytes = logBytes;
-    this.logStartOffset = logStartOffset;
+    this.maxTimelineBytes = maxTimelineBytes;
     this.blockIndexFile = BlockIndexFile.forLocalSegment(directory, baseOffset, indexIntervalBytes);
     this.timelineFile = TimelineFile.forLocalSegment(directory, baseOffset, indexIntervalBytes);
   }
@@ -76,7 +72,7 @@ final class SegmentCheckpoint {
    * @param builder contains the batches that are already indexed
    * @param checkpoint describes the index files that are on disk
    */
-  record ScanResumeState(SegmentIndexBuilder builder, Checkpoint checkpoint) {}
+  record ScanResumeState(SegmentIndexBuilder builder, IndexCheckpoint checkpoint) {}
 
   Path directory() {
     return directory;
@@ -98,11 +94,10 @@ final class SegmentCheckpoint {
         timelineFile
             .read(
                 summary ->
-                    coversLogStart(summary)
-                        && coversWholeFile(summary.index(), endOffset)
+                    coversWholeFile(summary.index(), endOffset)
                         && matchesLogFile(summary.index(), summary.blocks())
                         // Reserve memory last, because the reservation cannot be undone.
-                        && memory.timelines().tryReserveAtOpen(summary.memoryBytes()))
+                        && memory.timelines().tryReserveAtOpen(summary))
             .filter(contents -> coversWholeFile(contents.summary().index(), endOffset))
             .filter(
                 contents ->
@@ -114,14 +109,6 @@ final class SegmentCheckpoint {
         : readBlocks()
             .filter(contents -> coversWholeFile(contents.index(), endOffset))
             .map(contents -> loadSealed(contents, timelineContents, memory));
-  }
-
-  /**
-   * Returns whether a stored timeline covers all records from the log start offset on. After a
-   * crash, the timeline may have been trimmed to a log start offset that was never checkpointed.
-   */
-  private boolean coversLogStart(TimelineFile.Summary summary) {
-    return summary.timelineStart() <= Math.max(baseOffset, logStartOffset);
   }
 
   private boolean coversWholeFile(SegmentIndex index, long endOffset) {
@@ -154,7 +141,8 @@ final class SegmentCheckpoint {
                 LogSegment.sealed(
                     directory,
                     log,
-                    IndexFiles.withBlocks(log, contents.index(), blocks, blockIndexFile, memory),
+                    new IndexFiles(
+                        log, contents.index(), blocks, blockIndexFile, Optional.empty(), memory),
                     Optional.empty()));
   }
 
@@ -202,7 +190,12 @@ final class SegmentCheckpoint {
   /** Returns the state for a scan from the start of the segment. */
   ScanResumeState stateAtSegmentStart() {
     int interval = blockIndexFile.key().indexIntervalBytes();
-    return new ScanResumeState(new SegmentIndexBuilder(baseOffset, interval), Checkpoint.NONE);
+    return limited(new SegmentIndexBuilder(baseOffset, interval), IndexCheckpoint.NONE);
+  }
+
+  private ScanResumeState limited(SegmentIndexBuilder builder, IndexCheckpoint checkpoint) {
+    builder.limitTimeline(maxTimelineBytes);
+    return new ScanResumeState(builder, checkpoint);
   }
 
   /**
@@ -219,67 +212,32 @@ final class SegmentCheckpoint {
   }
 
   /**
-   * Returns the state for a scan that starts where the block index ends. The timeline file is
-   * written after the block index, so it may be missing or cover fewer records. This method scans
-   * the log to add the missing records to the timeline. Returns empty if those records do not match
-   * the block index. The caller must then scan the whole segment and report any corruption.
+   * Returns the state for a scan that starts where the index files end. Returns empty if the
+   * timeline must be built again: its file is missing, corrupt or from an earlier release, or a
+   * crash left it behind the block index. A timeline that is too large to keep is not needed.
    */
   private Optional<ScanResumeState> resumeAfter(BlockIndexFile.Contents blockContents) {
     SegmentIndex index = blockContents.index();
-    Optional<TimelineFile.Contents> timelineContents =
-        timelineFile.read(this::coversLogStart).filter(contents -> isPrefixOf(contents, index));
-    // Rebuild an incomplete timeline here, because the background index loader never replaces
-    // the timeline of the active segment.
-    Optional<TimelineFile.Contents> completeContents =
-        timelineContents.filter(contents -> contents.timeline().orElseThrow().isComplete());
-    SegmentIndexBuilder timelineBuilder =
-        completeContents.map(this::builderFrom).orElseGet(() -> stateAtSegmentStart().builder());
-    SegmentScanner.Result result =
-        new SegmentScanner(
-                log,
-                index.sizeBytes(),
-                timelineBuilder,
-                SegmentScanner.OnFault.STOP,
-                OptionalLong.empty())
-            .scan();
-    long timelineStart =
-        completeContents.map(contents -> contents.summary().timelineStart()).orElse(0L);
-    Checkpoint checkpoint =
-        new Checkpoint(
-            index.sizeBytes(), Optional.of(summaryOf(blockContents)), false, timelineStart);
-    Optional<SegmentTimeline> completeTimeline =
-        result.timeline().filter(timeline -> result.index().hasSameSummary(index));
-    if (timelineContents.isPresent() && completeContents.isEmpty()) {
-      completeTimeline.ifPresent(timeline -> writeUpgradedTimeline(blockContents, timeline));
+    BlocksSummary blocks = summaryOf(blockContents);
+    Optional<TimelineFile.Contents> contents =
+        timelineFile
+            .read(stored -> !isTooLarge(index, stored.layout()))
+            .filter(stored -> stored.summary().blocks().equals(blocks))
+            .filter(stored -> stored.summary().index().hasSameSummary(index));
+    Optional<TimelineFile.Summary> summary =
+        contents.map(stored -> stored.summary().withoutEvents());
+    Optional<SegmentTimeline> timeline = contents.flatMap(TimelineFile.Contents::timeline);
+    if (timeline.isEmpty() && !isTooLarge(index, summary.flatMap(TimelineFile.Summary::layout))) {
+      return Optional.empty();
     }
-    return completeTimeline
-        .map(
-            timeline ->
-                SegmentIndexBuilder.resume(
-                    index, Optional.of(timeline), blockIndexFile.key().indexIntervalBytes()))
-        .map(builder -> new ScanResumeState(builder, checkpoint));
+    return Optional.of(
+        limited(
+            SegmentIndexBuilder.resume(index, timeline, blockIndexFile.key().indexIntervalBytes()),
+            new IndexCheckpoint(index.sizeBytes(), Optional.of(blocks), summary)));
   }
 
-  private void writeUpgradedTimeline(
-      BlockIndexFile.Contents blockContents, SegmentTimeline timeline) {
-    try {
-      timelineFile.upgrade(blockContents.index(), summaryOf(blockContents), timeline);
-    } catch (IOException e) {
-      IndexFiles.logWriteFailure(log.path(), e);
-    }
-  }
-
-  private boolean isPrefixOf(TimelineFile.Contents contents, SegmentIndex index) {
-    TimelineFile.Summary summary = contents.summary();
-    return contents.timeline().isPresent()
-        && (summary.index().hasSameSummary(index)
-            || (summary.index().sizeBytes() < index.sizeBytes()
-                && summary.index().nextOffset() <= index.nextOffset()
-                && matchesLogFile(summary.index(), summary.blocks())));
-  }
-
-  private SegmentIndexBuilder builderFrom(TimelineFile.Contents contents) {
-    return SegmentIndexBuilder.resume(
-        contents.summary().index(), contents.timeline(), blockIndexFile.key().indexIntervalBytes());
+  private boolean isTooLarge(SegmentIndex index, Optional<TimelineLayout> layout) {
+    long estimatedBytes = StoredTimeline.estimateBytes(index.timestamps());
+    return layout.map(TimelineLayout::memoryBytes).orElse(estimatedBytes) > maxTimelineBytes;
   }
 }

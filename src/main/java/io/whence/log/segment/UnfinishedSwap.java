@@ -64,6 +64,7 @@ final class UnfinishedSwap {
     SegmentFile file = new SegmentFile(swapFile, false);
     try {
       SegmentIndexBuilder builder = new SegmentIndexBuilder(baseOffset, Integer.MAX_VALUE);
+      builder.discardTimeline();
       return new SegmentScanner(
               file, file.size(), builder, SegmentScanner.OnFault.SKIP, OptionalLong.empty())
           .scan();

@@ -95,7 +95,7 @@ final class ArchivedTopic implements PartitionLogs {
     for (ArchivedPartition archived : partitions) {
       LogSnapshot log = archived.log();
       if (log != null) {
-        logs.add(new PreloadSource.Log(archived.partition(), log, log::trimLoadedTimeline));
+        logs.add(new PreloadSource.Log(archived.partition(), log));
       }
     }
     return logs;

@@ -112,9 +112,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   @Override
   public List<Log> preloadedLogs() {
-    return logs().stream()
-        .map(log -> new Log(log.partition(), log.snapshot(), log::trimLoadedTimeline))
-        .toList();
+    return logs().stream().map(log -> new Log(log.partition(), log.snapshot())).toList();
   }
 
   private List<PartitionLog> logs() {

@@ -214,7 +214,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
                 new Log(
                     partition.partition(),
                     partition.log().snapshot(),
-                    partition.log()::trimLoadedTimeline,
+
                     // The brokers cannot serve event times.
                     count -> partition.hasRecordTimestamps() && partition.log().shrink(count)))
         .toList();

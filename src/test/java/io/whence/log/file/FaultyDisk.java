@@ -21,6 +21,7 @@ public final class FaultyDisk implements Disk {
   public volatile Runnable beforeForce = () -> {};
 
   private final AtomicLong readBytes = new AtomicLong();
+  private final AtomicLong readCount = new AtomicLong();
   private final Deque<String> writeFaults = new ArrayDeque<>();
   private final Deque<String> forceFaults = new ArrayDeque<>();
   private final Deque<String> truncateFaults = new ArrayDeque<>();
@@ -56,8 +57,13 @@ public final class FaultyDisk implements Disk {
     return readBytes.get();
   }
 
+  public long readCount() {
+    return readCount.get();
+  }
+
   public void resetReadBytes() {
     readBytes.set(0);
+    readCount.set(0);
   }
 
   @Override
@@ -66,6 +72,7 @@ public final class FaultyDisk implements Disk {
       throw new IOException("Too many open files");
     }
     int count = file.read(target, position);
+    readCount.incrementAndGet();
     readBytes.addAndGet(Math.max(count, 0));
     return count;
   }

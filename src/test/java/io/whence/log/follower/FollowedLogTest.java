@@ -12,7 +12,6 @@ import io.whence.log.TestLogs;
 import io.whence.log.TimelineSearch;
 import io.whence.log.file.FaultyDisk;
 import io.whence.log.file.SegmentNames;
-import io.whence.log.index.StoredBlocks;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -24,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -393,10 +391,8 @@ class FollowedLogTest {
       TimelineHit hit = new TimelineHit();
       assertThat(follower.log().snapshot().timelines(READ_COMMITTED).firstAtOrAfter(900, hit))
           .isEqualTo(TimelineSearch.Result.NOT_LOADED);
-      StoredBlocks stored = (StoredBlocks) firstSegment.index().blocks();
-      firstSegment.slot().set(Optional.of(stored.files().readTimeline()));
 
-      follower.log().trimLoadedTimeline();
+      firstSegment.slot().set(firstSegment.slot().stored().load());
 
       assertThat(follower.log().snapshot().timelines(READ_COMMITTED).firstAtOrAfter(900, hit))
           .isEqualTo(TimelineSearch.Result.FOUND);

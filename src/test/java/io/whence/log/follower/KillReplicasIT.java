@@ -32,6 +32,9 @@ class KillReplicasIT {
   private static final int ROUNDS_PER_DIRECTORY = 5;
   private static final int BUDGET_BYTES = 300_000;
 
+  /** Keeps no sealed segment's timeline in memory. */
+  private static final int DISK_BUDGET_BYTES = 0;
+
   @TempDir private Path directory;
 
   private static List<GeneratedPartition> leaders(long seed) {
@@ -108,7 +111,8 @@ class KillReplicasIT {
 
       Path copy = directory.resolve("copy"); // The next child must recover the original itself.
       Directories.copy(data, copy);
-      try (BudgetedReplicas replicas = new BudgetedReplicas(copy, BUDGET_BYTES, Runnable::run)) {
+      int budgetBytes = round % 3 == 0 ? BUDGET_BYTES : DISK_BUDGET_BYTES;
+      try (BudgetedReplicas replicas = new BudgetedReplicas(copy, budgetBytes, Runnable::run)) {
         for (int partition = 0; partition < leaders.size(); partition++) {
           FollowedLog log = replicas.open(partition);
           replicas.runPasses();

@@ -15,9 +15,10 @@ public record IndexFuzzTarget(Path scratch) implements FuzzTarget {
   private static final BlockIndexFile.Key KEY =
       BlockIndexFile.Key.forLocalSegment(Path.of("t-0"), 0, 4096);
   private static final int SUMMARY_SIZE = 8;
-  private static final int TIMELINE_SIZE = 24;
-  private static final int TIMELINE_CRC = 28;
-  private static final int MIN_SUMMARY = 36;
+  private static final int DIRECTORY_POSITION = 32;
+  private static final int DIRECTORY_SIZE = 40;
+  private static final int DIRECTORY_CRC = 44;
+  private static final int MIN_SUMMARY = 52;
 
   @Override
   public List<byte[]> seeds() throws IOException {
@@ -51,9 +52,12 @@ public record IndexFuzzTarget(Path scratch) implements FuzzTarget {
       ByteBuffer buffer = ByteBuffer.wrap(bytes);
       int end = buffer.getInt(SUMMARY_SIZE);
       if (bytes[2] == 'T' && end >= MIN_SUMMARY && end <= bytes.length) {
+        int directory =
+            (int) Math.max(end, Math.min(bytes.length, buffer.getLong(DIRECTORY_POSITION)));
         buffer
-            .putInt(TIMELINE_SIZE, bytes.length - end)
-            .putInt(TIMELINE_CRC, FuzzTarget.crc(bytes, end, bytes.length));
+            .putLong(DIRECTORY_POSITION, directory)
+            .putInt(DIRECTORY_SIZE, bytes.length - directory)
+            .putInt(DIRECTORY_CRC, FuzzTarget.crc(bytes, directory, bytes.length));
       } else {
         end = bytes.length;
       }

@@ -4,34 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
-import io.whence.log.TestLogs;
+import io.whence.log.file.AtomicFile;
 import io.whence.log.leader.LeaderLogFixture;
 import io.whence.model.Cancellation;
-import io.whence.model.IsolationLevel;
-import io.whence.model.Origin;
-import io.whence.model.TimeWindow;
-import io.whence.model.WindowResolution;
-import io.whence.resolve.LogResolver;
-import io.whence.resolve.WrittenLog;
 import io.whence.testkit.OracleRecord;
-import io.whence.timeline.LegacyTimelines;
 import io.whence.timeline.SegmentTimeline;
-import io.whence.timeline.SegmentTimelineBuilder;
-import io.whence.timeline.TimelineFormat;
+import io.whence.timeline.TimelineHit;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TimelineFileTest {
@@ -74,7 +63,7 @@ class TimelineFileTest {
       byte[] otherSegmentBytes =
           Files.readAllBytes(testLog.file(testLog.baseOffsets().get(1), ".timeline"));
       LogSnapshot expected = testLog.snapshot();
-      byte[] timeline = bytesOf(expected.views().get(0).timeline().orElseThrow());
+      List<Long> timeline = recordsOf(expected.views().get(0).timeline().orElseThrow());
       for (byte[] invalid : corruptVariants(validBytes, otherSegmentBytes)) {
         testLog.close();
         Files.write(file, invalid);
@@ -86,22 +75,36 @@ class TimelineFileTest {
             .views()
             .get(0)
             .timeline()
-            .ifPresent(loaded -> assertThat(bytesOf(loaded)).isEqualTo(timeline));
-        assertThat(bytesOf(filesOf(testLog).readTimeline())).isEqualTo(timeline);
-        assertThat(Files.readAllBytes(file)).isEqualTo(validBytes);
+            .ifPresent(loaded -> assertThat(recordsOf(loaded)).isEqualTo(timeline));
+        assertThat(recordsOf(loadOrRebuild(testLog))).isEqualTo(timeline);
+        assertThat(
+                TimelineFile.forLocalSegment(directory, 0, 100)
+                    .read(summary -> true)
+                    .flatMap(TimelineFile.Contents::timeline)
+                    .map(TimelineFileTest::recordsOf))
+            .contains(timeline);
       }
       testLog.assertExact();
     }
   }
 
-  private static IndexFiles filesOf(LeaderLogFixture testLog) {
-    return ((StoredBlocks) testLog.snapshot().views().get(0).index().blocks()).files();
+  private static SegmentTimeline loadOrRebuild(LeaderLogFixture testLog) throws IOException {
+    StoredTimeline stored = testLog.snapshot().segment(0).slot().stored();
+    if (stored.load().isEmpty()) {
+      assertThat(stored.state()).isEqualTo(StoredTimeline.State.MISSING);
+      stored.rebuild(Cancellation.NONE);
+    }
+    return stored.load().orElseThrow();
   }
 
-  private static byte[] bytesOf(SegmentTimeline timeline) {
-    byte[] bytes = new byte[(int) TimelineFormat.writtenBytes(timeline)];
-    TimelineFormat.write(timeline, ByteBuffer.wrap(bytes));
-    return bytes;
+  /** Returns each record's offset and timestamp. */
+  private static List<Long> recordsOf(SegmentTimeline timeline) {
+    List<Long> values = new ArrayList<>();
+    TimelineHit hit = new TimelineHit();
+    for (long offset = 0; timeline.firstFrom(offset, hit); offset = hit.offset() + 1) {
+      values.addAll(List.of(hit.offset(), hit.timestampMs()));
+    }
+    return values;
   }
 
   private static void assertSameSummaries(LogSnapshot log, LogSnapshot expected) {
@@ -140,40 +143,10 @@ class TimelineFileTest {
       assertThat(testLog.disk.readBytes())
           .isLessThanOrEqualTo(2 * activeBytes + 61L * testLog.baseOffsets().size());
       testLog.assertExact();
-      filesOf(testLog).readTimeline();
+      loadOrRebuild(testLog);
       assertThat(testLog.file(0, ".timeline")).exists();
       testLog.reopen().assertExact();
       assertThat(testLog.snapshot().views().get(0).timeline()).isPresent();
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"0:5 1:5 2:7, true", "0:5 1:5 4:7, true", "0:5 2:5 4:7, false"})
-  void countRecords_legacyFileFormat_scansLogOnlyIfOffsetGapIsBetweenEqualTimestamps(
-      String records, boolean fromMemory) throws IOException {
-    try (TestLogs.Loaded loaded = new WrittenLog(directory).write(records).load()) {
-      SegmentView view = loaded.log().segment(0);
-      TimelineFile file = TimelineFile.forLocalSegment(directory, 0, 1);
-      file.write(
-          view.index(),
-          BlocksSummary.of(view.index().blocks().load(), 0),
-          LegacyTimelines.staircasesOnly(view.timeline().orElseThrow()),
-          0);
-      SegmentTimeline read = file.read(summary -> true).orElseThrow().timeline().orElseThrow();
-      view.slot().set(Optional.of(read));
-
-      WindowResolution window =
-          new LogResolver()
-              .resolveWindow(
-                  loaded.log(),
-                  new TimeWindow(5, 6),
-                  IsolationLevel.READ_UNCOMMITTED,
-                  Cancellation.NONE);
-      assertThat(window.recordCount()).isEqualTo(2);
-      assertThat(window.origin()).isEqualTo(fromMemory ? Origin.MEMORY : Origin.LOG_SCAN);
-      SegmentTimelineBuilder resumed = new SegmentTimelineBuilder(read);
-      resumed.addRecord(9, 9);
-      assertThat(resumed.build().packed().isComplete()).isEqualTo(fromMemory);
     }
   }
 
@@ -289,15 +262,15 @@ class TimelineFileTest {
   void timelineFileWithRecordsOfAnotherSegment_isIgnoredAndRebuilt() throws IOException {
     try (LeaderLogFixture testLog = open()) {
       SegmentView view = testLog.snapshot().views().get(0);
-      byte[] validBytes = bytesOf(view.timeline().orElseThrow());
+      List<Long> validRecords = recordsOf(view.timeline().orElseThrow());
       TimelineFile file = TimelineFile.forLocalSegment(directory, 0, 100);
       BlocksSummary blocks = file.read(summary -> false).orElseThrow().summary().blocks();
       SegmentTimeline otherTimeline = testLog.snapshot().views().get(1).timeline().orElseThrow();
       for (SegmentTimeline invalid : List.of(SegmentTimeline.EMPTY, otherTimeline)) {
-        file.write(view.index(), blocks, invalid, 0);
+        file.write(view.index(), blocks, invalid, 0, AtomicFile.Sync.NONE);
 
         assertThat(file.read(summary -> true).orElseThrow().timeline()).isEmpty();
-        assertThat(bytesOf(filesOf(testLog).readTimeline())).isEqualTo(validBytes);
+        assertThat(recordsOf(loadOrRebuild(testLog))).isEqualTo(validRecords);
       }
     }
   }
@@ -311,7 +284,7 @@ class TimelineFileTest {
       TimelineFile.Contents contents =
           file.read(
                   summary -> {
-                    reportedSizes.add(summary.memoryBytes());
+                    reportedSizes.add(summary.layout().orElseThrow().memoryBytes());
                     return false;
                   })
               .orElseThrow();

@@ -54,6 +54,11 @@ abstract class PreloadFixture {
     public void onIndexRebuilt(Path log) {
       events.add("rebuilt " + log.getFileName());
     }
+
+    @Override
+    public void onConverting(int remainingFiles) {
+      events.add("converting " + remainingFiles);
+    }
   }
 
   PreloadSource source() {
@@ -66,10 +71,7 @@ abstract class PreloadFixture {
       @Override
       public List<Log> preloadedLogs() {
         return logs.stream()
-            .map(
-                log ->
-                    new Log(
-                        LeaderLogFixture.PARTITION, log.snapshot(), log.log()::trimLoadedTimeline))
+            .map(log -> new Log(LeaderLogFixture.PARTITION, log.snapshot()))
             .toList();
       }
     };

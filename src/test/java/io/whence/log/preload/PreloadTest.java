@@ -6,11 +6,9 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentInfo;
 import io.whence.log.SegmentView;
 import io.whence.log.TimelineSearch;
-import io.whence.log.index.StoredBlocks;
 import io.whence.log.leader.LeaderLogFixture;
 import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
-import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -117,7 +115,7 @@ class PreloadTest extends PreloadFixture {
 
     assertThat(bytesInMemory(logs) + activeBlockIndexBytes()).isLessThanOrEqualTo(60_000);
     assertThat(log.snapshot().views())
-        .extracting(view -> view.timeline().filter(SegmentTimeline::isComplete).isPresent())
+        .extracting(view -> view.timeline().isPresent())
         .startsWith(false)
         .endsWith(true, true);
     log.assertExact();
@@ -333,8 +331,7 @@ class PreloadTest extends PreloadFixture {
                   if (view.slot().evict()) {
                     count++;
                   } else {
-                    StoredBlocks stored = (StoredBlocks) view.index().blocks();
-                    view.slot().set(Optional.of(stored.files().readTimeline()));
+                    view.slot().set(Optional.of(view.slot().stored().load().orElseThrow()));
                   }
                 }
                 return count;

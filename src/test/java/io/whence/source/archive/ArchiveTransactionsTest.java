@@ -174,7 +174,7 @@ class ArchiveTransactionsTest {
       blocks.readRecords(
           (batch, record) ->
               record.offset() < fromOffset
-                  || outcomes.add(record.offset() + " " + log.transactionOutcome(batch)));
+                  || outcomes.add(record.offset() + " " + blocks.outcomeOf(batch)));
       hasBlock = blocks.moveToNext();
     }
     return outcomes;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -25,6 +26,7 @@ record MemoryMeasurement() implements Measurement {
   private static final int CHECKS = 1000;
   private static final int OUTLIER_INTERVAL = 100_000;
   private static final long DAY_MS = 86_400_000;
+  private static final int MAX_LATENESS_MS = 7_200_000;
   private static final Map<Shape, Double> MAX_BYTES_PER_RECORD = new EnumMap<>(Shape.class);
 
   static {
@@ -35,8 +37,7 @@ record MemoryMeasurement() implements Measurement {
     MAX_BYTES_PER_RECORD.put(Shape.EVERY_10_MS, 1.1);
     MAX_BYTES_PER_RECORD.put(Shape.JITTERED, 2.0);
     MAX_BYTES_PER_RECORD.put(Shape.JITTERED_1_S, 2.0);
-    // This limit applies to the reduced timeline, which serves only timestamp lookups.
-    MAX_BYTES_PER_RECORD.put(Shape.DISORDERED, 0.2);
+    MAX_BYTES_PER_RECORD.put(Shape.DISORDERED, 2.1);
   }
 
   @Override
@@ -54,18 +55,20 @@ record MemoryMeasurement() implements Measurement {
       SegmentTimeline active = timeline(shape::timestampMs, records);
       SegmentTimeline sealed = active.packed();
       check(shape, records, sealed);
-      check(shape, records, sealed.forLookups());
+
       rows.add(row(shape.title(), records, active, sealed));
-      long bytes = shape == Shape.DISORDERED ? sealed.lookupSizeInBytes() : sealed.sizeInBytes();
+
       goals.add(
           Goal.atMost(
               MAX_BYTES_PER_RECORD.get(shape),
               shape.title(),
               "bytes per record",
-              (double) bytes / records));
+              (double) sealed.sizeInBytes() / records));
     }
     rows.add(withOutliers("a day late", records, ms -> ms - DAY_MS));
     rows.add(withOutliers("without a timestamp", records, ms -> -1));
+    rows.add(withLateRecords(3, records));
+    rows.add(withLateRecords(100, records));
     return new Section(
         name(),
         Map.of("size", "timelines of " + records + " records; independent of hardware"),
@@ -78,7 +81,6 @@ record MemoryMeasurement() implements Measurement {
                     "bytes, sealed",
                     "bytes per record, sealed",
                     "bytes per record, active",
-                    "bytes per record, timestamp lookups only",
                     "sealed ÷ Kafka's 12 bytes per index entry"),
                 rows)),
         goals,
@@ -95,6 +97,18 @@ record MemoryMeasurement() implements Measurement {
     return row(title, records, active, active.packed());
   }
 
+  private static List<Object> withLateRecords(int percent, int records) {
+    Random random = new Random(1);
+    SegmentTimeline active =
+        timeline(
+            i ->
+                Shape.JITTERED.timestampMs(i)
+                    - (random.nextInt(100) < percent ? random.nextInt(MAX_LATENESS_MS) : 0),
+            records);
+    String title = "%s, %d%% up to two hours late".formatted(Shape.JITTERED.title(), percent);
+    return row(title, records, active, active.packed());
+  }
+
   private static List<Object> row(
       String title, int records, SegmentTimeline active, SegmentTimeline sealed) {
     double bytes = (double) sealed.sizeInBytes() / records;
@@ -104,7 +118,6 @@ record MemoryMeasurement() implements Measurement {
         sealed.sizeInBytes(),
         bytes,
         (double) active.sizeInBytes() / records,
-        (double) sealed.lookupSizeInBytes() / records,
         bytes / KAFKA_ENTRY_BYTES);
   }
 
@@ -124,7 +137,7 @@ record MemoryMeasurement() implements Measurement {
     long lastMs = shape.timestampMs(records - 1);
     for (int i = 0; i < CHECKS; i++) {
       long ms = Shape.BASE_MS + (lastMs - Shape.BASE_MS) * i / CHECKS;
-      timeline.firstAtOrAfter(ms, hit);
+      timeline.firstAtOrAfter(0, ms, hit);
       long expected = shape.firstAtOrAfter(ms, records).orElseThrow();
       if (hit.offset() != expected) {
         throw new WrongResultException(
