@@ -212,7 +212,7 @@ const (
 	Origin_ORIGIN_UNSPECIFIED Origin = 0
 	// This server's in-memory index.
 	Origin_ORIGIN_MEMORY Origin = 1
-	// This server's in-memory index and records read from its log.
+	// This server's index on disk, or records read from its log.
 	Origin_ORIGIN_LOG_SCAN Origin = 2
 	// A broker of the followed cluster.
 	Origin_ORIGIN_BROKER Origin = 3

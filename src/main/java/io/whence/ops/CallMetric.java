@@ -25,7 +25,7 @@ enum CallMetric implements Metric {
   LOOKUPS(
       "whence.lookups",
       Kind.COUNTER,
-      "Offsets found, by path: `memory`, `log_scan` (read from the log), `peer` or `broker`.",
+      "Offsets found, by path: `memory`, `log_scan` (read from disk), `peer` or `broker`.",
       "rpc",
       "path"),
   PARTITIONS_PER_CALL(

@@ -134,6 +134,8 @@ class CompatibilityIT {
         try (HistoryServer server = new HistoryServer(home, broker, memory)) {
           server.awaitIndexed();
           baseline.assertResults("history", server.http()::run);
+          server.awaitConverted();
+          baseline.assertResults("history", server.http()::run);
           fetched += server.fetchedRecords();
           server.stop();
         }
@@ -168,7 +170,11 @@ class CompatibilityIT {
         .isBetween(1L, Long.parseLong(baseline.read(snapshot + "-fetched-records.txt").get(0)));
     assertThat(deployment.reusedFiles())
         .as("%s: files that were not rewritten", snapshot)
-        .containsAll(baseline.read(snapshot + "-reused-files.txt"))
+        // Timelines are converted to the current format in the background.
+        .containsAll(
+            baseline.read(snapshot + "-reused-files.txt").stream()
+                .filter(file -> !file.endsWith(".timeline"))
+                .toList())
         .anyMatch(file -> file.startsWith("data-cache/"))
         .noneMatch(file -> file.startsWith("data-cache/old/*/" + ArchiveCache.STALE_PARTITION));
   }
