@@ -1,14 +1,19 @@
 package io.whence.bench;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Evicts files from the page cache. Pages that a process has mapped and touched stay resident. */
+/** Controls which files are in the page cache. Pages that a process has mapped stay resident. */
 public final class PageCache {
   private static final String FADVISE_SCRIPT =
       """
@@ -38,6 +43,36 @@ public final class PageCache {
       command.add(directory.toString());
     }
     run(command);
+  }
+
+  /** Reads the files below a directory whose names end with a suffix, if they still exist. */
+  public static void load(Path directory, String suffix) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
+    Files.walkFileTree(
+        directory,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
+            try (FileChannel channel = FileChannel.open(file)) {
+              while (file.toString().endsWith(suffix) && channel.read(buffer) >= 0) {
+                buffer.clear();
+              }
+              return FileVisitResult.CONTINUE;
+            } catch (IOException e) {
+              return visitFileFailed(file, e);
+            }
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException failure)
+              throws IOException {
+            if (failure instanceof NoSuchFileException) {
+              return FileVisitResult.CONTINUE;
+            }
+            throw failure;
+          }
+        });
   }
 
   private static void run(List<String> command) throws IOException {

@@ -10,11 +10,12 @@ import java.util.List;
  *
  * @param majorFaults page faults that required a disk read, since the process started
  * @param readCalls read system calls since the process started, including those on sockets
+ * @param readBytes the bytes that those calls returned, whether or not the page cache held them
  * @param storageBytes bytes read from disk since the process started
  * @param residentBytes the current resident set size
  */
 public record ProcessStats(
-    long majorFaults, long readCalls, long storageBytes, long residentBytes) {
+    long majorFaults, long readCalls, long readBytes, long storageBytes, long residentBytes) {
   private static final int MAJOR_FAULTS_AFTER_NAME = 9;
 
   public static ProcessStats of(long pid) throws IOException {
@@ -27,6 +28,7 @@ public record ProcessStats(
     return new ProcessStats(
         Long.parseLong(fields[MAJOR_FAULTS_AFTER_NAME]),
         number(io, "syscr:"),
+        number(io, "rchar:"),
         number(io, "read_bytes:"),
         number(status, "VmRSS:") * 1024);
   }
@@ -51,6 +53,7 @@ public record ProcessStats(
     return new ProcessStats(
         majorFaults - before.majorFaults,
         readCalls - before.readCalls,
+        readBytes - before.readBytes,
         storageBytes - before.storageBytes,
         residentBytes - before.residentBytes);
   }

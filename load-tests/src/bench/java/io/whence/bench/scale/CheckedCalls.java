@@ -18,6 +18,7 @@ import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.Origin;
 import io.whence.v1.PartitionDescription;
 import io.whence.v1.PreloadState;
+import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
@@ -31,34 +32,41 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Calls Whence and Kafka, and checks every result against the history. The timed calls return
- * nanoseconds, without encoding and decoding. Thread safety: single-writer.
+ * Calls Whence and Kafka, and checks every result against the history. Times exclude encoding and
+ * decoding. Thread safety: single-writer.
  */
-record CheckedCalls(History history, Channels channels, KafkaSocket kafka)
+record CheckedCalls(History history, int partitionsPerCall, Channels channels, KafkaSocket kafka)
     implements AutoCloseable {
-  /** The partitions per call. */
-  static final int PARTITIONS = 48;
+  /** A call's duration, and the number of its results that Whence did not find in memory. */
+  record Timed(long nanos, long resultsFromFiles) {}
+
+  private interface Oracle {
+    long offset(int partition, long timeMs);
+  }
 
   private record Response(byte[] bytes, long nanos) {}
 
-  static CheckedCalls connect(HistoryBroker broker, WhenceServer server) {
+  static CheckedCalls connect(Row row, HistoryBroker broker, WhenceServer server) {
     return new CheckedCalls(
         broker.history(),
+        row.partitionsPerCall(),
         Channels.open(server.port(), 1),
         new KafkaSocket(broker.port(), List.of()));
   }
 
-  LookupRequest lookup(int firstPartition, double fraction) {
-    int count = Math.min(PARTITIONS, history.partitions() - firstPartition);
-    return new LookupRequest(history.plan(), firstPartition, count, history.timeAt(fraction));
+  LookupRequest lookup(int firstPartition, long timeMs) {
+    int count = Math.min(partitionsPerCall, history.partitions() - firstPartition);
+    return new LookupRequest(history.plan(), firstPartition, count, timeMs);
   }
 
   /** Returns lookups of one time that together cover every partition. */
   List<LookupRequest> everyPartition(double fraction) {
-    return IntStream.iterate(0, first -> first < history.partitions(), first -> first + PARTITIONS)
-        .mapToObj(first -> lookup(first, fraction))
+    return IntStream.iterate(
+            0, first -> first < history.partitions(), first -> first + partitionsPerCall)
+        .mapToObj(first -> lookup(first, history.timeAt(fraction)))
         .toList();
   }
 
@@ -91,36 +99,72 @@ record CheckedCalls(History history, Channels channels, KafkaSocket kafka)
                         || result.getBounds().getEndOffset() < endOffsets[result.getPartition()])) {
       return false;
     }
-    check(lookup, results);
+    check(lookup, results, history::firstAtOrAfter);
     return true;
   }
 
-  /** Returns the share of the history that DescribeTopic reports as in memory, on average. */
-  double shareInMemory() throws IOException {
+  /** Returns what DescribeTopic reports about each partition's index, in partition order. */
+  List<PreloadState> preloadStates() throws IOException {
     Response response =
         call(
             LogServiceGrpc.getDescribeTopicMethod(),
             DescribeTopicRequest.newBuilder().setTopic(History.TOPIC).build());
-    double onDisk = 0;
-    for (PartitionDescription partition :
-        DescribeTopicResponse.parseFrom(response.bytes()).getPartitionsList()) {
-      PreloadState preload = partition.getPreload();
-      if (preload.hasInMemoryFromMs() != preload.getUnloadedSegmentCount() > 0) {
-        throw new WrongResultException("inconsistent preload state: " + preload);
+    List<PreloadState> states =
+        DescribeTopicResponse.parseFrom(response.bytes()).getPartitionsList().stream()
+            .map(PartitionDescription::getPreload)
+            .toList();
+    for (PreloadState state : states) {
+      if (state.hasInMemoryFromMs() != state.getUnloadedSegmentCount() > 0) {
+        throw new WrongResultException("inconsistent preload state: " + state);
       }
-      long fromMs = Math.min(preload.getInMemoryFromMs(), history.timeAt(1));
-      onDisk += history.firstAtOrAfter(partition.getPartition(), fromMs);
+    }
+    return states;
+  }
+
+  /** Returns the time from which each partition's history is in memory. */
+  long[] inMemoryFromMs() throws IOException {
+    return preloadStates().stream()
+        .mapToLong(state -> Math.min(state.getInMemoryFromMs(), history.timeAt(1)))
+        .toArray();
+  }
+
+  /** Returns the share of the history that is in memory, on average. */
+  double shareInMemory() throws IOException {
+    long[] fromMs = inMemoryFromMs();
+    double onDisk = 0;
+    for (int partition = 0; partition < fromMs.length; partition++) {
+      onDisk += history.firstAtOrAfter(partition, fromMs[partition]);
     }
     return 1 - onDisk / history.totalRecords();
   }
 
-  long atOrAfter(LookupRequest lookup) throws IOException {
-    Response response = call(ResolverServiceGrpc.getResolveTimestampMethod(), lookup.request());
-    check(lookup, results(response));
-    return response.nanos();
+  Timed atOrAfter(LookupRequest lookup) throws IOException {
+    return resolve(lookup, lookup.request(), history::firstAtOrAfter);
   }
 
-  long window(LookupRequest lookup) throws IOException {
+  Timed atOrBefore(LookupRequest lookup) throws IOException {
+    ResolveTimestampRequest.Builder request = lookup.request().toBuilder();
+    request
+        .getQueriesBuilder(0)
+        .getPositionBuilder()
+        .setAtOrBefore(TimePoint.newBuilder().setEpochMs(lookup.timestampMs()));
+    return resolve(lookup, request.build(), history::lastAtOrBefore);
+  }
+
+  private Timed resolve(LookupRequest lookup, ResolveTimestampRequest request, Oracle oracle)
+      throws IOException {
+    Response response = call(ResolverServiceGrpc.getResolveTimestampMethod(), request);
+    List<TimestampAnswer> results = results(response);
+    check(lookup, results, oracle);
+    return timed(response, results.stream().map(TimestampAnswer::getOrigin));
+  }
+
+  private static Timed timed(Response response, Stream<Origin> origins) {
+    return new Timed(
+        response.nanos(), origins.filter(origin -> origin != Origin.ORIGIN_MEMORY).count());
+  }
+
+  Timed window(LookupRequest lookup) throws IOException {
     WindowQuery.Builder query =
         WindowQuery.newBuilder()
             .setTopic(History.TOPIC)
@@ -150,10 +194,10 @@ record CheckedCalls(History history, Channels channels, KafkaSocket kafka)
           result);
       requireIndex(result.getOrigin(), lookup);
     }
-    return response.nanos();
+    return timed(response, results.getAnswersList().stream().map(WindowAnswer::getOrigin));
   }
 
-  long listOffsets(LookupRequest lookup) throws IOException {
+  Timed listOffsets(LookupRequest lookup) throws IOException {
     byte[] request = KafkaSocket.request(List.of(lookup));
     long start = System.nanoTime();
     kafka.send(request);
@@ -163,7 +207,7 @@ record CheckedCalls(History history, Channels channels, KafkaSocket kafka)
       long expected = history.firstAtOrAfter(lookup.firstPartition() + i, lookup.timestampMs());
       require(offsets[i] == expected, lookup, expected, offsets[i] + " from Kafka");
     }
-    return nanos;
+    return new Timed(nanos, 0);
   }
 
   private Response call(MethodDescriptor<?, ?> method, MessageLite message) {
@@ -179,12 +223,12 @@ record CheckedCalls(History history, Channels channels, KafkaSocket kafka)
     return ResolveTimestampResponse.parseFrom(response.bytes()).getResults(0).getAnswersList();
   }
 
-  private void check(LookupRequest lookup, List<TimestampAnswer> results) {
+  private void check(LookupRequest lookup, List<TimestampAnswer> results, Oracle oracle) {
     require(results.size() == lookup.partitions(), lookup, "every partition", results);
     for (int i = 0; i < results.size(); i++) {
       TimestampAnswer result = results.get(i);
       int partition = lookup.firstPartition() + i;
-      long expected = history.firstAtOrAfter(partition, lookup.timestampMs());
+      long expected = oracle.offset(partition, lookup.timestampMs());
       require(
           result.getOffset() == expected
               && result.getRecord().getTimestampMs() == history.timestampMs(partition, expected),

@@ -31,10 +31,9 @@ final class HistoryWriter {
 
   HistoryWriter(History history) {
     this.history = history;
-    for (long pattern = 0; pattern < History.PATTERNS; pattern++) {
-      long base = pattern * History.BATCH_RECORDS;
+    for (long base = 0; base < History.PERIOD; base += history.batchRecords()) {
       List<SourceRecord> records =
-          LongStream.range(base, base + History.BATCH_RECORDS)
+          LongStream.range(base, base + history.batchRecords())
               .mapToObj(
                   offset -> new SourceRecord(history.timestampMs(0, offset), null, null, List.of()))
               .toList();
@@ -57,17 +56,27 @@ final class HistoryWriter {
         DataOutputStream index = open(directory, base, "index");
         DataOutputStream timeIndex = open(directory, base, "timeindex")) {
       int indexedPosition = 0;
-      for (long offset = base; offset < end; offset += History.BATCH_RECORDS) {
+      long indexedMs = -1;
+      long maxMs = -1;
+      int offsetOfMax = 0;
+      for (long offset = base; offset < end; offset += history.batchRecords()) {
         ByteBuffer batch = batch(partition, offset);
-        long next = offset + History.BATCH_RECORDS;
+        long next = offset + history.batchRecords();
+        int relativeOffset = (int) (next - 1 - base);
+        if (batch.getLong(BatchFormat.MAX_TIMESTAMP) > maxMs) {
+          maxMs = batch.getLong(BatchFormat.MAX_TIMESTAMP);
+          offsetOfMax = relativeOffset;
+        }
         // The broker takes a segment's largest timestamp from its last entry.
         if (log.size() - indexedPosition > INDEX_INTERVAL || next == end) {
           indexedPosition = log.size();
-          int relativeOffset = (int) (next - 1 - base);
           index.writeInt(relativeOffset);
           index.writeInt(indexedPosition);
-          timeIndex.writeLong(batch.getLong(BatchFormat.MAX_TIMESTAMP));
-          timeIndex.writeInt(relativeOffset);
+          if (maxMs > indexedMs) {
+            indexedMs = maxMs;
+            timeIndex.writeLong(maxMs);
+            timeIndex.writeInt(offsetOfMax);
+          }
         }
         log.write(batch.array(), batch.arrayOffset(), batch.limit());
       }
@@ -75,7 +84,7 @@ final class HistoryWriter {
   }
 
   private ByteBuffer batch(int partition, long offset) {
-    ByteBuffer batch = patterns.get(History.pattern(partition, offset));
+    ByteBuffer batch = patterns.get(History.phase(partition, offset) / history.batchRecords());
     long shiftMs =
         history.timestampMs(partition, offset) - batch.getLong(BatchFormat.BASE_TIMESTAMP);
     for (int field : new int[] {BatchFormat.BASE_TIMESTAMP, BatchFormat.MAX_TIMESTAMP}) {

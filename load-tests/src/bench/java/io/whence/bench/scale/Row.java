@@ -6,8 +6,32 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The size of a topic and of the server that indexes it. Thread safety: immutable. */
-record Row(long records, int partitions, String heap, boolean sidecar) {
-  static final List<String> NAMES = List.of("100m", "1b", "1b-5000", "sidecar");
+record Row(long records, int partitions, String heap, Kind kind) {
+  static final List<String> NAMES =
+      List.of("100m", "1b", "1b-5000", "sidecar", "48p", "1000p", "single", "late");
+
+  /** What distinguishes a row, apart from its size. */
+  enum Kind {
+    SERVER("heap"),
+    SIDECAR("sidecar"),
+    /** Like the later kinds, it limits the index memory, so that a short history is on disk. */
+    SMALL_INDEX("heap, small index"),
+    WIDE_CALLS("heap, calls for up to 1,000 partitions"),
+    SINGLE_RECORDS("heap, single-record batches"),
+    LATE_RECORDS("heap, late records");
+
+    private final String label;
+
+    Kind(String label) {
+      this.label = label;
+    }
+  }
+
+  /** About a fifth of the history fits into this index memory. */
+  private static final int RECORDS_PER_INDEX_BYTE = 4;
+
+  /** As with 3 billion records in a 1 GiB heap, where the cache misses 85% of random times. */
+  private static final int RECORDS_PER_CACHE_BYTE = 48;
 
   /** As in {@code k8s/base} and the image. */
   private static final List<String> SERVER_OPTIONS =
@@ -44,39 +68,91 @@ record Row(long records, int partitions, String heap, boolean sidecar) {
 
   static Row named(String name) {
     return switch (name) {
-      case "100m" -> new Row(100_000_000, 48, "1g", false);
-      case "1b" -> new Row(1_000_000_000, 48, "1g", false);
-      case "1b-5000" -> new Row(1_000_000_000, 5_000, "1g", false);
-      case "miniature" -> new Row(170_000_000, 48, "64m", false);
-      case "sidecar" -> new Row(200_000_000, 63, "128m", true);
+      case "100m" -> new Row(100_000_000, 48, "1g", Kind.SERVER);
+      case "1b" -> new Row(1_000_000_000, 48, "1g", Kind.SERVER);
+      case "1b-5000" -> new Row(1_000_000_000, 5_000, "1g", Kind.SERVER);
+      case "miniature" -> new Row(170_000_000, 48, "64m", Kind.SERVER);
+      case "sidecar" -> new Row(200_000_000, 63, "128m", Kind.SIDECAR);
+      case "48p" -> new Row(100_000_000, 48, "1g", Kind.SMALL_INDEX);
+      case "1000p" -> new Row(50_000_000, 1_000, "1g", Kind.WIDE_CALLS);
+      case "single" -> new Row(15_000_000, 48, "1g", Kind.SINGLE_RECORDS);
+      case "late" -> new Row(48_000_000, 12, "1g", Kind.LATE_RECORDS);
       default ->
           throw new IllegalArgumentException("--rows: '" + name + "' is not one of " + NAMES);
     };
   }
 
+  boolean sidecar() {
+    return kind == Kind.SIDECAR;
+  }
+
+  boolean hasLateRecords() {
+    return kind == Kind.LATE_RECORDS;
+  }
+
+  boolean hasSmallIndex() {
+    return kind != Kind.SERVER && kind != Kind.SIDECAR;
+  }
+
+  int batchRecords() {
+    return kind == Kind.SINGLE_RECORDS ? 1 : 100;
+  }
+
+  int partitionsPerCall() {
+    return Math.min(partitions, kind == Kind.WIDE_CALLS ? 1_000 : 48);
+  }
+
   List<String> jvmOptions() {
-    List<String> options = new ArrayList<>(sidecar ? SIDECAR_OPTIONS : SERVER_OPTIONS);
-    if (!sidecar && heap.equals("64m")) {
+    List<String> options = new ArrayList<>(sidecar() ? SIDECAR_OPTIONS : SERVER_OPTIONS);
+    if (!sidecar() && heap.equals("64m")) {
       options = new ArrayList<>(MINIATURE_OPTIONS);
+    }
+    // Neither limit exceeds the server's default.
+    long cacheBytes =
+        Math.min(records / RECORDS_PER_CACHE_BYTE, Math.min(heapBytes() / 16, 64 << 20));
+    if (hasSmallIndex()) {
+      long indexBytes = Math.min(records / RECORDS_PER_INDEX_BYTE, heapBytes() / 4);
+      options.add("-Dwhence.preload.memory=" + Math.max(indexBytes, 2 << 20));
+    }
+    if (kind == Kind.WIDE_CALLS) {
+      // With one Fetch and so one segment for each partition, memory would not hold the newest
+      // times.
+      long fetchBytes = Math.min(4 * records / partitions, 1 << 20);
+      options.add("-Dwhence.kafka.prod.client.max.partition.fetch.bytes=" + fetchBytes);
     }
     options.addAll(
         List.of(
             "-Xms" + heap,
             "-Xmx" + heap,
             "-XX:+ExitOnOutOfMemoryError",
+            "-Dwhence.index-cache.memory=" + cacheBytes,
             "-Dwhence.preload.warm-up=0s", // It would hide the differences between restarts.
             "-XX:ActiveProcessorCount=2"));
-
     return options;
   }
 
+  /** Returns the options that override {@link #jvmOptions}, so that the whole index is loaded. */
+  List<String> wholeIndexOptions() {
+    long indexMebibytes = 64 + (8 * records >> 20);
+    return List.of(
+        "-Xms64m",
+        "-Xmx" + 4 * indexMebibytes + "m",
+        "-Dwhence.preload.memory=" + indexMebibytes + "M");
+  }
+
+  private long heapBytes() {
+    long number = Long.parseLong(heap.substring(0, heap.length() - 1));
+    return number << (heap.toLowerCase(Locale.ROOT).endsWith("g") ? 30 : 20);
+  }
+
   Map<String, String> environment() {
-    return sidecar ? Map.of("MALLOC_ARENA_MAX", "2") : Map.of();
+    return sidecar() ? Map.of("MALLOC_ARENA_MAX", "2") : Map.of();
   }
 
   /** Omits the heap, so that kept data can be opened with another one. */
   String directoryName() {
-    return records + "-" + partitions + (sidecar ? "-sidecar" : "");
+    String suffix = kind == Kind.SERVER ? "" : "-" + kind.name().toLowerCase(Locale.ROOT);
+    return records + "-" + partitions + suffix;
   }
 
   String label() {
@@ -86,6 +162,6 @@ record Row(long records, int partitions, String heap, boolean sidecar) {
         records / 1_000_000,
         partitions,
         heap,
-        sidecar ? "sidecar" : "heap");
+        kind.label);
   }
 }

@@ -48,6 +48,12 @@ final class ScaleBenchmark implements Callable<Integer> {
   @Option(names = "--server")
   private Optional<Path> server = Optional.empty();
 
+  @Option(names = "--baseline")
+  private Optional<Path> baseline = Optional.empty();
+
+  @Option(names = "--repeats")
+  private int repeats = 1;
+
   @Option(names = "--keep")
   private Optional<Path> keep = Optional.empty();
 
@@ -68,32 +74,50 @@ final class ScaleBenchmark implements Callable<Integer> {
     RowRun.Options options;
     try {
       rows = rows();
-      options = new RowRun.Options(jar(), jvmOptions, quick, keep.isPresent(), reindex);
+      Path ownBuild = Path.of(System.getProperty("whence.jar")).getParent();
+      options =
+          new RowRun.Options(
+              jar("--server", server.orElse(ownBuild)),
+              baseline.map(build -> jar("--baseline", build)),
+              jvmOptions,
+              repeats,
+              quick,
+              keep.isPresent(),
+              reindex);
     } catch (IllegalArgumentException e) {
       System.err.println("load-tests/scale: " + e.getMessage());
       return 2;
     }
     Machine.progress(Machine.conditions().toString());
+    return measureAll(rows, options);
+  }
+
+  private int measureAll(List<Row> rows, RowRun.Options options) {
     List<Figures> results = new ArrayList<>();
     int exitCode = 0;
     for (Row row : rows) {
       Machine.progress(row.label());
-      Figures figures = new Figures(row.label());
-      results.add(figures);
+      Figures figures = new Figures(row.label(), "");
+      Figures baselineFigures = new Figures("Baseline", "baseline: ");
       try {
-        measure(row, options, figures);
+        measure(row, options, figures, baselineFigures);
         figures.put("Checks", "passed");
       } catch (Exception e) {
         e.printStackTrace();
         figures.put("Checks", "FAILED");
         exitCode = 1;
       }
+      results.add(figures);
+      if (baseline.isPresent()) {
+        results.addAll(List.of(baselineFigures, figures.dividedBy(baselineFigures)));
+      }
     }
     Figures.table(results).lines().forEach(System.out::println);
     return exitCode;
   }
 
-  private void measure(Row row, RowRun.Options options, Figures figures) throws Exception {
+  private void measure(Row row, RowRun.Options options, Figures figures, Figures baselineFigures)
+      throws Exception {
     Path parent = keep.orElse(Path.of(System.getProperty("java.io.tmpdir")));
     Path directory = parent.toAbsolutePath().resolve(row.directoryName());
     try {
@@ -103,7 +127,7 @@ final class ScaleBenchmark implements Callable<Integer> {
       KafkaBroker process = broker.process();
       try (process;
           stop) {
-        new RowRun(row, options, directory, broker, figures).run();
+        new RowRun(row, options, directory, broker).run(figures, baselineFigures);
       }
     } finally {
       if (keep.isEmpty()) {
@@ -126,7 +150,7 @@ final class ScaleBenchmark implements Callable<Integer> {
         records.map(ScaleBenchmark::count).orElse(row.records()),
         partitions.orElse(row.partitions()),
         heap.orElse(row.heap()),
-        row.sidecar());
+        row.kind());
   }
 
   private static long count(String text) {
@@ -137,14 +161,13 @@ final class ScaleBenchmark implements Callable<Integer> {
         text.toLowerCase(Locale.ROOT).replace("m", "000000").replace("b", "000000000"));
   }
 
-  private Path jar() {
-    Path build =
-        server.orElse(Path.of(System.getProperty("whence.jar")).getParent()).toAbsolutePath();
+  private static Path jar(String option, Path directory) {
+    Path build = directory.toAbsolutePath();
     return Stream.of("quarkus-run.jar", "target/quarkus-app/quarkus-run.jar")
         .map(build::resolve)
         .filter(Files::isRegularFile)
         .findFirst()
         .orElseThrow(
-            () -> new IllegalArgumentException("--server: no packaged server in " + build));
+            () -> new IllegalArgumentException(option + ": no packaged server in " + build));
   }
 }
