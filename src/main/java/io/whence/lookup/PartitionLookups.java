@@ -5,6 +5,8 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.RecoveredFailures;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.resolve.CombinedView;
+import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.MetadataCheck;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *       round trip. A request that accepts staleness confirms exactly the staler replicas instead.
  *   <li><b>Search locally.</b> A search reads one snapshot of the replica. An in-memory search runs
  *       during the confirmation, and its result remains valid unless the replica changes in the
- *       meantime.
+ *       meantime. A {@link ReadAhead} reads the files of several partitions concurrently.
  *   <li><b>Try peers.</b> In a Whence cluster, a partition whose local replica is missing,
  *       unhealthy or still catching up skips step 3. It is searched on another node, which performs
  *       step 2 for its own replica.
@@ -145,6 +147,27 @@ public final class PartitionLookups {
 
   public TopicReads topic(String name) {
     return reads.topic(name);
+  }
+
+  /**
+   * Returns a new view of only the local replica, for a {@link ReadAhead}. Returns null if the
+   * partition must be read elsewhere, and throws if its replica is unusable.
+   */
+  public @Nullable LogView localView(TopicPartition partition) {
+    LogSnapshot log = views().localSnapshot(partition);
+    return log == null
+        ? null
+        : new CombinedView(log, null, options.isolation(), options.brokerWait().cancellation());
+  }
+
+  /**
+   * Like {@link #localView}, but returns the view that searches use, which records index misses.
+   * Another thread may use it only for a read that never queries the brokers, one read at a time.
+   */
+  public @Nullable LogView sharedLocalView(TopicPartition partition) {
+    return views().localSnapshot(partition) == null
+        ? null
+        : views().view(partition, options.isolation());
   }
 
   /** Runs a search whose keys are partitions. */

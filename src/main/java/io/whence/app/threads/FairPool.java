@@ -58,6 +58,9 @@ final class FairPool {
   private int kafkaWaits;
 
   @GuardedBy("lock")
+  private int optionalTasks;
+
+  @GuardedBy("lock")
   private long averageNanos;
 
   /** {@code role} prefixes the thread names, and {@code capacity} bounds the queue. */
@@ -65,8 +68,8 @@ final class FairPool {
     this.threads = threads;
     this.capacity = capacity;
     AtomicInteger number = new AtomicInteger();
-    // The executor itself is unbounded, because startThread() limits the number of threads to one
-    // per running or blocked task.
+    // The executor itself is unbounded, because this class limits the number of threads to one
+    // per running, blocked or optional task.
     this.pool =
         new ThreadPoolExecutor(
             0,
@@ -101,11 +104,26 @@ final class FairPool {
     }
   }
 
-  /** Like {@link #execute}, but drops the task unless that leaves a slot free for other owners. */
-  void executeIfIdle(Object owner, Runnable task) {
+  /**
+   * Runs an optional task, or drops it if the running and optional tasks together have reached the
+   * number of slots. It takes no slot itself, so that a task that arrives later need not wait for
+   * it.
+   */
+  void executeIfIdle(Runnable task) {
     synchronized (lock) {
-      if (runningTasks + 1 < threads && queuedTasks + 1 < capacity && !pool.isShutdown()) {
-        execute(owner, task);
+      if (runningTasks + optionalTasks < threads && !pool.isShutdown()) {
+        pool.execute(() -> runOptional(task));
+        optionalTasks++;
+      }
+    }
+  }
+
+  private void runOptional(Runnable task) {
+    try {
+      task.run();
+    } finally {
+      synchronized (lock) {
+        optionalTasks--;
       }
     }
   }

@@ -33,8 +33,8 @@ public class Workers implements CallWorkers {
   }
 
   @Override
-  public void executeIfIdle(WorkerPool kind, Object owner, Runnable task) {
-    pool(kind).executeIfIdle(owner, task);
+  public void executeIfIdle(WorkerPool kind, Runnable task) {
+    pool(kind).executeIfIdle(task);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.whence.auth.Permission;
 import io.whence.auth.Resource;
 import io.whence.commit.GroupOffsets;
 import io.whence.decode.RecordDecoder;
+import io.whence.lookup.ConcurrentReads;
 import io.whence.model.CallMemory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -50,9 +51,12 @@ public record CallScope(
     return brokerWait.memory();
   }
 
-  /** Offers work to an idle lookup worker. It is dropped if there is none. */
-  public void offerToIdleWorker(Runnable task) {
-    threads.workers().executeIfIdle(WorkerPool.LOOKUPS, caller().connection(), task);
+  /** Returns the means to share this call's file reads with idle lookup workers. */
+  public ConcurrentReads concurrentReads() {
+    return new ConcurrentReads(
+        task -> threads.workers().executeIfIdle(WorkerPool.LOOKUPS, task),
+        threads.nanoClock(),
+        context);
   }
 
   /**

@@ -16,6 +16,8 @@ public interface CallWorkers {
   /** Estimates a new task's queue time from recent task durations. */
   long expectedWaitNanos(WorkerPool pool, Object owner);
 
-  /** Runs optional work if a thread is free for it, and otherwise drops it. */
-  default void executeIfIdle(WorkerPool pool, Object owner, Runnable task) {}
+  /**
+   * Runs optional work if the pool is not busy, and otherwise drops it. It delays no other task.
+   */
+  default void executeIfIdle(WorkerPool pool, Runnable task) {}
 }

@@ -24,6 +24,7 @@ import io.whence.lookup.LookupOptions;
 import io.whence.lookup.PartitionAccess;
 import io.whence.lookup.PartitionLookups;
 import io.whence.lookup.PartitionReads;
+import io.whence.lookup.ReadAhead;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -239,7 +240,18 @@ public final class LagHandler {
       FreshnessRule<LagLookup, PartitionLagResult> rule =
           FreshnessRule.<LagLookup, PartitionLagResult>always()
               .acceptingStaleLogIf(this::hasCommittedOffset);
-      return LagLookup.runAll(lookups, keys, rule, this::computeLag, failure -> false)
+      ReadAhead<LagLookup, PartitionLag> readAhead =
+          new ReadAhead<>(
+              scope.concurrentReads(),
+              keys,
+              this::viewIfIndexed,
+              (key, view) -> measurement.lag(key, view, scope.serverTimeMs()));
+      return LagLookup.runAll(
+              lookups,
+              keys,
+              rule,
+              (key, access) -> computeLag(key, access, readAhead),
+              failure -> false)
           .call(() -> readAgainIfBelowStart(selected).invoke(groups -> later = groups))
           .chain(rows -> respondWithoutAborted(selected, rows))
           .invoke(this::reportMetrics);
@@ -431,7 +443,19 @@ public final class LagHandler {
           });
     }
 
-    private PartitionLagResult computeLag(LagLookup lookup, PartitionAccess access) {
+    /** Returns null unless the replica has the unread records and their predecessor. */
+    private @Nullable LogView viewIfIndexed(LagLookup lookup) {
+      LogView view = lookup.committed().isEmpty() ? null : lookups.localView(lookup.partition());
+      if (view == null) {
+        return null;
+      }
+      LogSnapshot log = view.snapshot().orElseThrow();
+      long committed = lookup.committed().orElseThrow().nextOffset();
+      return log.unreplicatedPrefix() == null || committed > log.firstOffset() ? view : null;
+    }
+
+    private PartitionLagResult computeLag(
+        LagLookup lookup, PartitionAccess access, ReadAhead<LagLookup, PartitionLag> readAhead) {
       TopicPartition partition = lookup.partition();
       Optional<CommittedOffset> committed = lookup.committed();
       LogView log;
@@ -444,7 +468,7 @@ public final class LagHandler {
         return new PartitionLagResult(
             lagWithoutLog, io.whence.v1.PartitionLag.getDefaultInstance());
       }
-      PartitionLag lag = measurement.lag(lookup, log, scope.serverTimeMs());
+      PartitionLag lag = readAhead.get(lookup, log);
       if (lag.fetchError() != null && !lag.lacksReadAcl()) {
         throw lag.fetchError();
       }

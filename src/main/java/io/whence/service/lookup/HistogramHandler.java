@@ -6,6 +6,7 @@ import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupOptions;
 import io.whence.lookup.PartitionAccess;
 import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.ReadAhead;
 import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetRange;
@@ -43,14 +44,26 @@ public final class HistogramHandler {
   private final TimeBuckets buckets;
   private final IsolationLevel isolation;
   private final boolean allowsStale;
+  private final ReadAhead<TopicPartition, Histogram> readAhead;
 
   private HistogramHandler(
-      GetHistogramRequest request, CallScope scope, PartitionLookups lookups, TimeBuckets buckets) {
+      GetHistogramRequest request,
+      CallScope scope,
+      PartitionLookups lookups,
+      List<TopicPartition> partitions,
+      TimeBuckets buckets) {
     this.isolation = isolation(request);
     this.allowsStale = request.getAllowStale() && request.getLocalOnly();
     this.scope = scope;
     this.lookups = lookups;
     this.buckets = buckets;
+    // A histogram of a partial replica records its index miss in the view.
+    this.readAhead =
+        new ReadAhead<>(
+            scope.concurrentReads(),
+            partitions,
+            lookups::sharedLocalView,
+            (partition, view) -> view.histogram(buckets));
   }
 
   public static Uni<GetHistogramResponse> handle(GetHistogramRequest request, CallScope scope) {
@@ -97,7 +110,7 @@ public final class HistogramHandler {
     TimeBuckets buckets = HistogramRequests.buckets(request, window, partitions.size());
     // Each count exists in the histogram, the response and its serialized form.
     scope.memory().reserve(3L * Long.BYTES * buckets.count() * partitions.size());
-    HistogramHandler call = new HistogramHandler(request, scope, lookups, buckets);
+    HistogramHandler call = new HistogramHandler(request, scope, lookups, partitions, buckets);
     // Wait for every replica to reach its leader's log end, because a record that has not been
     // replicated yet could fall into any bucket.
     return lookups
@@ -131,7 +144,7 @@ public final class HistogramHandler {
     if (staleSnapshot == null) {
       return result(
           partitionNumber,
-          log.view().histogram(buckets),
+          readAhead.get(partition, log.view()),
           log.view(),
           log.stalenessMs(),
           log.compactionCheckAgeMs());

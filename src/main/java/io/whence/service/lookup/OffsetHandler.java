@@ -6,12 +6,14 @@ import io.whence.lookup.LookupOptions;
 import io.whence.lookup.LookupResults;
 import io.whence.lookup.PartitionAccess;
 import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.ReadAhead;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.OffsetResolution;
 import io.whence.model.Origin;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicPartition;
+import io.whence.resolve.CombinedView;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallScope;
@@ -40,8 +42,8 @@ import java.util.List;
  * "answer" is the result for one offset. Thread-safe.
  */
 public final class OffsetHandler {
-  /** The heap of one offset's key and result. */
-  private static final long OFFSET_BYTES = 300;
+  /** The heap of one offset's key and result, including what is read ahead. */
+  private static final long OFFSET_BYTES = 500;
 
   private final PartitionResolver resolver;
 
@@ -68,7 +70,7 @@ public final class OffsetHandler {
                     request.getLocalOnly()));
     PartitionLookups lookups =
         PartitionLookups.openWithCachedMetadata(scope.source(request.getSource()), options);
-    return new Call(scope, lookups, isolation).respond(request.getQueriesList());
+    return new Call(scope, lookups, isolation, request.getQueriesList()).respond();
   }
 
   private static void check(ResolveOffsetRequest request, CallLimits limits) {
@@ -103,21 +105,35 @@ public final class OffsetHandler {
     private final PartitionLookups lookups;
     private final IsolationLevel isolation;
     private final ResultTally tally = new ResultTally();
+    private final List<OffsetQuery> queries;
+    private final List<Lookup> keys;
+    private final ReadAhead<Lookup, OffsetResolution> readAhead;
 
-    Call(CallScope scope, PartitionLookups lookups, IsolationLevel isolation) {
+    Call(
+        CallScope scope,
+        PartitionLookups lookups,
+        IsolationLevel isolation,
+        List<OffsetQuery> queries) {
       this.scope = scope;
       this.lookups = lookups;
       this.isolation = isolation;
-    }
-
-    Uni<ResolveOffsetResponse> respond(List<OffsetQuery> queries) {
-      List<Lookup> keys =
+      this.queries = queries;
+      keys =
           queries.stream()
               .flatMap(
                   query ->
                       query.getOffsetsList().stream()
                           .map(offset -> new Lookup(partition(query), offset)))
               .toList();
+      readAhead =
+          new ReadAhead<>(
+              scope.concurrentReads(),
+              keys,
+              key -> lookups.localView(key.partition()),
+              (key, view) -> view.resolveOffset(resolver, key.offset()));
+    }
+
+    Uni<ResolveOffsetResponse> respond() {
       // Resolve the offsets before reading the log bounds. If another Whence node serves the
       // lookup, its response already contains the bounds, so this order saves a second request.
       return lookups
@@ -129,10 +145,10 @@ public final class OffsetHandler {
                           queries.stream().map(Call::partition).toList(),
                           FreshnessRule.never(),
                           (partition, log) -> log.view().bounds())
-                      .map(bounds -> response(queries, new Results(bounds, answers))));
+                      .map(bounds -> response(new Results(bounds, answers))));
     }
 
-    private ResolveOffsetResponse response(List<OffsetQuery> queries, Results results) {
+    private ResolveOffsetResponse response(Results results) {
       ResolveOffsetResponse.Builder response =
           ResolveOffsetResponse.newBuilder()
               .setSource(lookups.reads().source().name())
@@ -155,8 +171,8 @@ public final class OffsetHandler {
     private FreshnessRule<Lookup, OffsetAnswer> freshnessRule() {
       return FreshnessRule.when(
           (key, log) ->
-              resolver
-                      .resolveOffset(log.get(), key.offset(), isolation, scope.cancellation())
+              readAhead
+                      .get(key, new CombinedView(log.get(), null, isolation, scope.cancellation()))
                       .record()
                   == null,
           (key, answer) -> !answer.hasRecord() && answer.getOrigin() != Protos.origin(Origin.PEER));
@@ -204,7 +220,7 @@ public final class OffsetHandler {
 
     private OffsetAnswer resolve(Lookup lookup, PartitionAccess log) {
       OffsetAnswer.Builder answer =
-          toAnswer(lookup.offset(), log.view().resolveOffset(resolver, lookup.offset()))
+          toAnswer(lookup.offset(), readAhead.get(lookup, log.view()))
               .setStalenessMs(log.stalenessMs());
       Protos.setAge(log.compactionCheckAgeMs(), answer::setCompactionCheckAgeMs);
       return answer.build();

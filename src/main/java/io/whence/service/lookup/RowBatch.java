@@ -6,14 +6,8 @@ import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.RecoveredFailures;
-import io.whence.model.Resolution;
-import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.SearchBatch;
-import io.whence.service.call.CallScope;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +43,6 @@ final class RowBatch {
   private long resolvedRowsMask;
 
   private boolean hasSnapshots;
-  private @Nullable DiskLookups diskLookups;
 
   /**
    * Creates a batch. {@code hasNoDuplicatePartitions} may be true only if no partition occurs twice
@@ -81,7 +74,6 @@ final class RowBatch {
       startRow = row;
       endRow = row + count;
       resolvedRowsMask = 0;
-      diskLookups = null;
       hasSnapshots = false;
       if (count > 1 && SearchBatch.supports(query.target().position())) {
         resolve(query, index, count, router);
@@ -142,36 +134,6 @@ final class RowBatch {
     return hasSnapshots && row >= startRow && row < endRow
         ? workspace.batch().log(row - startRow)
         : null;
-  }
-
-  /**
-   * Resolves a row from its files. The batch's later rows that need files are read concurrently.
-   */
-  Resolution resolveFromLog(QueryRows query, int row, LogSnapshot log, CallScope scope) {
-    Position position = query.target().position();
-    Function<LogSnapshot, Resolution> lookup =
-        each -> resolver.resolveFromLog(each, position, isolation, scope.cancellation());
-    if (snapshot(row) == null) {
-      return lookup.apply(log);
-    }
-    if (diskLookups == null) {
-      diskLookups =
-          DiskLookups.start(logsNeedingFiles(query, row + 1), lookup, scope::offerToIdleWorker);
-    }
-    return diskLookups.resolve(log).orElseGet(() -> lookup.apply(log));
-  }
-
-  private List<LogSnapshot> logsNeedingFiles(QueryRows query, int fromRow) {
-    List<LogSnapshot> logs = new ArrayList<>();
-    for (int row = fromRow; row < endRow; row++) {
-      LogSnapshot log = snapshot(row);
-      if (log != null
-          && !query.topic().isDeferred(results.partition[row])
-          && LogResolver.startsOnDisk(log, query.target().position(), isolation)) {
-        logs.add(log);
-      }
-    }
-    return logs;
   }
 
   /** Discards the batch, because its snapshots may be outdated after a confirmation. */

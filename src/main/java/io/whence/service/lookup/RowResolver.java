@@ -7,6 +7,7 @@ import io.whence.lookup.PartitionReads;
 import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
+import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.PositionResult;
@@ -15,6 +16,8 @@ import io.whence.service.call.TimeSlice;
 import io.whence.service.request.PartitionGuard;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * fence to reference stores. Not thread-safe.
  */
 final class RowResolver {
+  /** Limits the memory of the rows that wait for {@link #readFiles}. */
+  private static final int MAX_FILE_ROWS = 1_024;
+
   private final PartitionResolver resolver;
   private final CallScope scope;
   private final PartitionReads reads;
@@ -43,6 +49,24 @@ final class RowResolver {
   private final PositionResult positionResult = new PositionResult();
   private final RowBatch batch;
   private @Nullable BrokerFallback brokerFallback;
+  private @Nullable List<FileRow> fileRows;
+
+  /** A row that needs files. The thread that reads them sets either its result or its failure. */
+  private static final class FileRow {
+    final QueryRows query;
+    final int index;
+    final LogSnapshot log;
+    final long stalenessMs;
+    @Nullable Resolution result;
+    @Nullable RuntimeException failure;
+
+    FileRow(QueryRows query, int index, LogSnapshot log, long stalenessMs) {
+      this.query = query;
+      this.index = index;
+      this.log = log;
+      this.stalenessMs = stalenessMs;
+    }
+  }
 
   RowResolver(
       PartitionResolver resolver,
@@ -62,7 +86,8 @@ final class RowResolver {
 
   /**
    * Stores a row's result, which is provisional if the partition is deferred. Returns false if the
-   * lookup needs file I/O and {@code mayBlock} is false.
+   * lookup needs file I/O and {@code mayBlock} is false. If it is true, such a row may be left for
+   * {@link #readFiles}.
    */
   boolean resolve(QueryRows query, int index, boolean mayBlock, TimeSlice slice) {
     TopicReads topic = query.topic();
@@ -76,32 +101,78 @@ final class RowResolver {
       }
       LogSnapshot batchSnapshot = batch.snapshot(row);
       LogSnapshot log = batchSnapshot == null ? topic.snapshot(partition) : batchSnapshot;
-
-      if (!resolver.resolveFromMemory(log, position, isolation, positionResult)) {
-        if (postponeIfAwaitingConfirmation(topic, partition)) {
-          return true;
-        }
+      if (resolver.resolveFromMemory(log, position, isolation, positionResult)) {
+        store(query, partition, row, stalenessMs(topic, partition, row));
+      } else if (!postponeIfAwaitingConfirmation(topic, partition)) {
         if (!mayBlock) {
           return false;
         }
-        scope.cancellation().check();
-        positionResult.set(batch.resolveFromLog(query, row, log, scope));
+        fileRows = fileRows == null ? new ArrayList<>() : fileRows;
+        fileRows.add(new FileRow(query, index, log, stalenessMs(topic, partition, row)));
       }
-      store(
-          query,
-          partition,
-          row,
-          batchSnapshot == null ? topic.stalenessMs(partition) : results.stalenessMs[row]);
     } catch (RuntimeException e) {
-      if (!postponeIfAwaitingConfirmation(topic, partition)
-          && !reads.deferIfTooStale(topic, partition)
-          && (!reads.canFallBack(e) || !scheduleBrokerLookup(query, partition))) {
-        fail(query, partition, row, topic.translateFailure(e));
-      }
+      handleFailure(query, partition, row, e);
       // Handling an exception is slow, so check next whether this task must yield the event loop.
       slice.forceNextCheck();
     }
+    if (fileRows != null && fileRows.size() == MAX_FILE_ROWS) {
+      readFiles();
+    }
     return true;
+  }
+
+  private long stalenessMs(TopicReads topic, int partition, int row) {
+    return batch.snapshot(row) == null ? topic.stalenessMs(partition) : results.stalenessMs[row];
+  }
+
+  /**
+   * Concurrently reads the rows that {@link #resolve} has left, whatever their queries, and stores
+   * their results. Call it at the end of every pass.
+   */
+  void readFiles() {
+    List<FileRow> rows = fileRows;
+    if (rows == null) {
+      return;
+    }
+    fileRows = null;
+    scope.concurrentReads().run(rows.size(), index -> read(rows.get(index)));
+    rows.forEach(this::storeFileRow);
+  }
+
+  /** Runs on any thread, so it must use no mutable state of the request. */
+  private void read(FileRow row) {
+    Position position = row.query.target().position();
+    try {
+      row.result = resolver.resolveFromLog(row.log, position, isolation, scope.cancellation());
+    } catch (RuntimeException e) {
+      row.failure = e;
+    }
+  }
+
+  private void storeFileRow(FileRow fileRow) {
+    QueryRows query = fileRow.query;
+    int partition = query.partition(fileRow.index);
+    int row = query.firstRow() + fileRow.index;
+    try {
+      if (fileRow.failure != null) {
+        throw fileRow.failure;
+      }
+      positionResult.set(Objects.requireNonNull(fileRow.result, "the row has not been read"));
+      store(query, partition, row, fileRow.stalenessMs);
+      // The reused holder has the count of the last log that was searched in memory.
+      results.untimedCount[row] = fileRow.log.untimedCount();
+    } catch (RuntimeException e) {
+      handleFailure(query, partition, row, e);
+    }
+  }
+
+  private void handleFailure(QueryRows query, int partition, int row, RuntimeException failure) {
+    TopicReads topic = query.topic();
+    if (!postponeIfAwaitingConfirmation(topic, partition)
+        && !reads.deferIfTooStale(topic, partition)
+        && (!reads.canFallBack(failure) || !scheduleBrokerLookup(query, partition))) {
+      fail(query, partition, row, topic.translateFailure(failure));
+    }
   }
 
   private void store(QueryRows query, int partition, int row, long stalenessMs) {

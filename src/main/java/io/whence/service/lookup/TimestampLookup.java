@@ -190,6 +190,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         return step;
       }
     }
+    rowResolver().readFiles();
     return AdvanceStatus.DONE;
   }
 

@@ -6,6 +6,7 @@ import io.whence.lookup.FreshnessRule;
 import io.whence.lookup.LookupResults;
 import io.whence.lookup.PartitionAccess;
 import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.ReadAhead;
 import io.whence.lookup.Search;
 import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
@@ -14,6 +15,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.model.WindowResolution;
 import io.whence.remote.Bounded;
+import io.whence.resolve.CombinedView;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.LogView;
 import io.whence.resolve.PartitionResolver;
@@ -32,6 +34,7 @@ import io.whence.v1.WindowQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +51,7 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
   private final ResultTally tally = new ResultTally();
   private final List<Query> queries = new ArrayList<>();
   private final List<Key> keys = new ArrayList<>();
+  private final ReadAhead<Key, Result> readAhead;
 
   /** Identifies the lookup of one time window in one partition. */
   record Key(TopicPartition partition, TimeWindow window) {}
@@ -82,6 +86,8 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
     this.scope = scope;
     this.lookups = lookups;
     this.isolation = isolation;
+    this.readAhead =
+        new ReadAhead<>(scope.concurrentReads(), keys, this::viewIfOnDisk, this::searchReplica);
   }
 
   /**
@@ -130,16 +136,42 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
 
   @Override
   public Result search(Key key, PartitionAccess partition) {
+    LogView uncommitted = partition.view(IsolationLevel.READ_UNCOMMITTED);
+    Result result = readAhead.find(key, uncommitted);
+    return result == null ? search(key, uncommitted, partition::view) : result;
+  }
+
+  /** Returns null unless the search needs files, and the replica has every unstable record. */
+  private @Nullable LogView viewIfOnDisk(Key key) {
+    LogView view = lookups.localView(key.partition());
+    LogSnapshot log = view == null ? null : view.snapshot().orElseThrow();
+    return log == null
+            || log.endOffset(isolation) < log.firstOffset()
+            || LogResolver.isInMemory(log, key.window(), isolation)
+        ? null
+        : view;
+  }
+
+  /** Runs on any thread. */
+  private Result searchReplica(Key key, LogView view) {
+    LogSnapshot log = view.snapshot().orElseThrow();
+    return search(
+        key,
+        new CombinedView(log, null, IsolationLevel.READ_UNCOMMITTED, scope.cancellation()),
+        () -> view);
+  }
+
+  private Result search(Key key, LogView uncommitted, Supplier<LogView> committed) {
     if (isolation == IsolationLevel.READ_UNCOMMITTED) {
-      LogView log = partition.view();
-      return new Result(log.resolveWindow(resolver, key.window()), log.untimedCount(), false);
+      return new Result(
+          uncommitted.resolveWindow(resolver, key.window()), uncommitted.untimedCount(), false);
     }
     // A negative timestamp matches no window.
     TimeWindow times =
         new TimeWindow(Math.max(0, key.window().fromMs()), Math.max(0, key.window().toMs()));
-    LogView uncommitted = partition.view(IsolationLevel.READ_UNCOMMITTED);
     uncommitted.prepareRecordCheck(times);
-    Bounded<WindowResolution> window = partition.view().resolveWindow(resolver, key.window());
+    LogView log = committed.get();
+    Bounded<WindowResolution> window = log.resolveWindow(resolver, key.window());
     long stableEnd = window.value().bounds().endOffset();
     boolean isHeldBack = stableEnd < uncommitted.bounds().endOffset();
     try {
@@ -148,7 +180,7 @@ final class WindowLookup implements Search<WindowLookup.Key, WindowLookup.Result
       // The committed result is valid even if the later records are unreadable.
       scope.cancellation().check();
     }
-    return new Result(window, partition.view().untimedCount(), isHeldBack);
+    return new Result(window, log.untimedCount(), isHeldBack);
   }
 
   /** Returns null if the check for held-back records needs more than the in-memory index. */

@@ -9,6 +9,7 @@ import io.whence.lookup.PartitionAccess;
 import io.whence.lookup.PartitionLookups;
 import io.whence.lookup.PartitionReads;
 import io.whence.lookup.PeerViews;
+import io.whence.lookup.ReadAhead;
 import io.whence.lookup.TopicReads;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles search requests from other Whence nodes by searching this node's replicas. If a result
@@ -81,6 +83,11 @@ public final class SearchHandler {
      */
     private final Map<Integer, WhenceException> topicErrors = new HashMap<>();
 
+    /** The indexes of the request's partitions. */
+    private final List<Integer> keys;
+
+    private final ReadAhead<Integer, List<SearchResult>> readAhead;
+
     Call(SearchRequest request, CallScope scope) {
       this.request = request;
       this.scope = scope;
@@ -103,6 +110,8 @@ public final class SearchHandler {
                   .withBackground(request.getBackground())
                   .withoutIndexRequests());
       reads = lookups.reads();
+      keys = IntStream.range(0, request.getPartitionsCount()).boxed().toList();
+      readAhead = new ReadAhead<>(scope.concurrentReads(), keys, this::localView, this::searchAll);
       checkTopics();
       for (TopicRef topic : request.getTopicsList()) {
         var unused = reads.topic(topic.getName());
@@ -128,30 +137,37 @@ public final class SearchHandler {
     }
 
     Uni<SearchResponse> run() {
-      List<PartitionSearches> partitions = request.getPartitionsList();
       return lookups
           .run(
-              IntStream.range(0, partitions.size()).boxed().toList(),
-              index -> toTopicPartition(partitions.get(index)),
+              keys,
+              index -> toTopicPartition(request.getPartitions(index)),
               FreshnessRule.<Integer, PartitionResults.Builder>when(
-                  (index, log) -> dependsOnLogEnd(partitions.get(index), log),
-                  (index, result) -> false),
-              (index, access) -> results(partitions.get(index), access))
+                  this::dependsOnLogEnd, (index, result) -> false),
+              this::results)
           .map(this::response);
     }
 
-    private boolean dependsOnLogEnd(PartitionSearches partition, Supplier<LogSnapshot> log) {
+    private boolean dependsOnLogEnd(int index, Supplier<LogSnapshot> log) {
+      PartitionSearches partition = request.getPartitions(index);
       return partition.getPinId() == 0
           && (request.getPin()
               || partition.getSearchesCount() == 0
               || partition.getSearchesList().stream()
-                  .anyMatch(
-                      search ->
-                          search.getKind() != Kind.KIND_OFFSET
-                              || view(log.get(), search)
-                                      .resolveOffset(resolver, search.getFrom())
-                                      .record()
-                                  == null));
+                  .anyMatch(search -> search.getKind() != Kind.KIND_OFFSET)
+              || !readAhead.get(index, view(log.get(), false)).stream()
+                  .allMatch(SearchResult::hasFirst));
+    }
+
+    private @Nullable LogView localView(int index) {
+      PartitionSearches partition = request.getPartitions(index);
+      requireSameTopic(partition);
+      return partition.getPinId() == 0
+          ? lookups.localView(toTopicPartition(partition))
+          : view(pinnedSnapshot(partition), false);
+    }
+
+    private LogSnapshot pinnedSnapshot(PartitionSearches partition) {
+      return pins.get(reads.source().name(), partition.getPinId(), toTopicPartition(partition));
     }
 
     private SearchResponse response(
@@ -184,7 +200,8 @@ public final class SearchHandler {
       }
     }
 
-    private PartitionResults.Builder results(PartitionSearches partition, PartitionAccess access) {
+    private PartitionResults.Builder results(int index, PartitionAccess access) {
+      PartitionSearches partition = request.getPartitions(index);
       requireSameTopic(partition);
       TopicPartition topicPartition = toTopicPartition(partition);
       TopicReads topic = reads.topic(topicPartition.topic());
@@ -192,7 +209,7 @@ public final class SearchHandler {
       LogSnapshot log =
           partition.getPinId() == 0
               ? snapshots.computeIfAbsent(topicPartition, key -> access.replica())
-              : pins.get(reads.source().name(), partition.getPinId(), topicPartition);
+              : pinnedSnapshot(partition);
       PartitionResults.Builder results =
           PartitionResults.newBuilder()
               .setUncommitted(Protos.bounds(log.bounds(IsolationLevel.READ_UNCOMMITTED)))
@@ -201,24 +218,29 @@ public final class SearchHandler {
               .setStalenessMs(stalenessMs);
       Protos.setAge(
           topic.compactionCheckAgeMs(topicPartition.partition()), results::setCompactionCheckAgeMs);
+      return results.addAllResults(readAhead.get(index, view(log, false)));
+    }
+
+    /** Runs a partition's searches, each at its own isolation level. Runs on any thread. */
+    private List<SearchResult> searchAll(int index, LogView replica) {
+      PartitionSearches partition = request.getPartitions(index);
+      LogSnapshot log = replica.snapshot().orElseThrow();
+      List<SearchResult> results = new ArrayList<>(partition.getSearchesCount());
       for (LogSearch search : partition.getSearchesList()) {
-        SearchResult result =
+        results.add(
             PartitionGuard.isolate(
                 scope,
-                topicPartition.topic(),
-                topicPartition.partition(),
-                () -> run(view(log, search), search),
-                error -> SearchResult.newBuilder().setError(error).build());
-        results.addResults(result);
+                request.getTopics(partition.getTopic()).getName(),
+                partition.getPartition(),
+                () -> run(view(log, search.getReadCommitted()), search),
+                error -> SearchResult.newBuilder().setError(error).build()));
       }
       return results;
     }
 
-    private LogView view(LogSnapshot log, LogSearch search) {
+    private LogView view(LogSnapshot log, boolean readCommitted) {
       IsolationLevel isolation =
-          search.getReadCommitted()
-              ? IsolationLevel.READ_COMMITTED
-              : IsolationLevel.READ_UNCOMMITTED;
+          readCommitted ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
       return new CombinedView(log, null, isolation, scope.cancellation());
     }
 

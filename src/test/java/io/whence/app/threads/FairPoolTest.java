@@ -51,6 +51,27 @@ class FairPoolTest {
   }
 
   @Test
+  void optionalTask_takesNoSlotButLimitsOtherOptionalTasks() {
+    pool.executeIfIdle(this::awaitGate);
+    pool.executeIfIdle(() -> completedTasks.add("optional"));
+    submit("owner", "required");
+
+    Awaitility.await().until(() -> completedTasks.contains("required"));
+    assertThat(completedTasks).containsExactly("required");
+  }
+
+  @Test
+  void busyPool_dropsOptionalTasks() throws InterruptedException {
+    blockPool();
+    pool.executeIfIdle(() -> completedTasks.add("optional"));
+
+    gate.countDown();
+    pool.stop(Duration.ofSeconds(60));
+
+    assertThat(completedTasks).isEmpty();
+  }
+
+  @Test
   void fullQueue_rejectsNewTasksAndRunsQueuedOnes() throws InterruptedException {
     blockPool();
     for (int i = 0; i < CAPACITY; i++) {

@@ -63,7 +63,8 @@ public final class KnownGroups implements GroupOffsets {
   }
 
   /** Adds an offset to a group. */
-  synchronized void commit(String group, String topic, int partition, CommittedOffset offset) {
+  public synchronized void commit(
+      String group, String topic, int partition, CommittedOffset offset) {
     Map<String, Map<Integer, CommittedOffset>> all = new TreeMap<>();
     Group before = groups.getOrDefault(group, Group.empty(group));
     before.forEach(
