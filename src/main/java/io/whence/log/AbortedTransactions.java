@@ -20,10 +20,11 @@ public final class AbortedTransactions {
   /** The state of a log without transactions. */
   public static final AbortedTransactions NONE =
       new AbortedTransactions(
-          AbortedSpans.NONE, StoredAborts.NONE, Map.of(), OptionalLong.empty(), List.of());
+          AbortedSpans.NONE, StoredAborts.NONE, 0, Map.of(), OptionalLong.empty(), List.of());
 
   private final AbortedSpans abortedSpans;
   private final StoredAborts storedAborts;
+  private final long crossingBytes;
 
   /** The first offset of each producer's open transaction. */
   private final Map<Long, Long> openTransactionStartOffsets;
@@ -34,17 +35,20 @@ public final class AbortedTransactions {
   /**
    * Creates the transaction state of a log.
    *
+   * @param crossingBytes the memory of the ranges that extend beyond a stored segment
    * @param firstOpenOffset the first offset that is not known to be stable
    * @param unknownOutcomes the ranges whose transaction outcome is unknown
    */
   AbortedTransactions(
       AbortedSpans abortedSpans,
       StoredAborts storedAborts,
+      long crossingBytes,
       Map<Long, Long> openTransactionStartOffsets,
       OptionalLong firstOpenOffset,
       List<Damage> unknownOutcomes) {
     this.abortedSpans = abortedSpans;
     this.storedAborts = storedAborts;
+    this.crossingBytes = crossingBytes;
     this.openTransactionStartOffsets = Map.copyOf(openTransactionStartOffsets);
     this.firstOpenOffset = firstOpenOffset;
     this.unknownOutcomes = List.copyOf(unknownOutcomes);
@@ -124,8 +128,8 @@ public final class AbortedTransactions {
     return abortedSpans.contains(producerId, baseOffset);
   }
 
-  /** Estimates the memory that the offset ranges of the aborted transactions use. */
+  /** Estimates the memory that the aborted transactions of stored segments use. */
   public long sizeInBytes() {
-    return abortedSpans.sizeInBytes() + storedAborts.sizeInBytes();
+    return crossingBytes + storedAborts.sizeInBytes();
   }
 }

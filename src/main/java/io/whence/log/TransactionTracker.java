@@ -21,6 +21,9 @@ public final class TransactionTracker {
   private AbortedSpans aborted = new AbortedSpans();
   private StoredAborts storedAborts = StoredAborts.NONE;
 
+  /** The memory of the ranges that sealing segments cannot release, because they span several. */
+  private long crossingBytes;
+
   /** The first offset of each producer's open transaction, lowest first. */
   private final Map<Long, Long> open = new LinkedHashMap<>();
 
@@ -103,6 +106,7 @@ public final class TransactionTracker {
           AbortedSpans.of(events)
               .filter((producerId, start, marker) -> !crossing.contains(producerId, start));
       aborted = crossing;
+      crossingBytes = crossing.filter((producerId, start, marker) -> start < end).sizeInBytes();
       storedAborts =
           within.isEmpty()
               ? storedAborts.without(base, end)
@@ -111,10 +115,16 @@ public final class TransactionTracker {
     }
   }
 
+  /** Estimates the memory that storing all segments would release. */
+  public long unstoredBytes() {
+    return aborted.sizeInBytes() - crossingBytes;
+  }
+
   /** Forgets the aborted transactions that ended below an offset. Earlier snapshots keep them. */
   public void forgetAbortedBelow(long offset) {
     aborted = aborted.filter((producerId, start, marker) -> marker > offset);
     storedAborts = storedAborts.endingAfter(offset);
+    crossingBytes = Math.min(crossingBytes, aborted.sizeInBytes());
     cachedState = null;
   }
 
@@ -174,6 +184,7 @@ public final class TransactionTracker {
     boolean hasAborts = !aborted.isEmpty() || !storedAborts.isEmpty();
     return open.isEmpty() && !hasAborts && unknown.isEmpty() && firstOpenOffset.isEmpty()
         ? AbortedTransactions.NONE
-        : new AbortedTransactions(aborted, storedAborts, open, firstOpenOffset, unknown);
+        : new AbortedTransactions(
+            aborted, storedAborts, crossingBytes, open, firstOpenOffset, unknown);
   }
 }

@@ -18,7 +18,6 @@ import io.whence.model.TimestampSurvey;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WindowResolution;
 import io.whence.timeline.RecordTally;
-import io.whence.timeline.TimelineHit;
 import java.util.Arrays;
 import java.util.function.Supplier;
 
@@ -75,22 +74,6 @@ public final class LogResolver implements PartitionResolver {
     return timelines != null
         && timelines.canSearchWindowQuickly(
             Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
-  }
-
-  /**
-   * Returns whether an at-or-after or at-or-before lookup needs a timeline that is not in memory.
-   */
-  public static boolean startsOnDisk(LogSnapshot log, Position position, IsolationLevel isolation) {
-    TimelineSearch timelines = log.timelines(isolation);
-    TimelineHit hit = new TimelineHit();
-    if (timelines != null && position instanceof Position.AtOrAfter after) {
-      return timelines.firstAtOrAfter(Math.max(after.targetTimestampMs(), 0), hit)
-          == TimelineSearch.Result.NOT_LOADED;
-    }
-    return timelines != null
-        && position instanceof Position.AtOrBefore before
-        && timelines.lastAtOrBefore(before.targetTimestampMs(), hit)
-            == TimelineSearch.Result.NOT_LOADED;
   }
 
   @Override

@@ -168,7 +168,7 @@ final class Frame {
   /** Counts the records of the rows {@code [from, to)}. */
   static long recordCount(long[] page, int frame, int from, int to) {
     if (!has(page, frame, RUNS)) {
-      return to - from;
+      return (long) to - from;
     }
     if (has(page, frame, DENSE)) {
       return firstOffset(page, frame, to) - firstOffset(page, frame, from);

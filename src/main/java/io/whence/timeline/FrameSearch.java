@@ -31,7 +31,7 @@ final class FrameSearch {
   }
 
   private static int wordOf(long[] page, int frame, int row) {
-    return frame + Frame.HEADER_WORDS + (row * Frame.timestampWidth(page, frame) >>> 6);
+    return frame + Frame.HEADER_WORDS + row * Frame.timestampWidth(page, frame) / Long.SIZE;
   }
 
   private static int stepRow(long steps, int step) {

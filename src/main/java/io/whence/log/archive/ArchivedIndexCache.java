@@ -7,6 +7,7 @@ import io.whence.log.index.BlockIndexFile;
 import io.whence.log.index.BlocksSummary;
 import io.whence.log.index.IndexFiles;
 import io.whence.log.index.SegmentIndex;
+import io.whence.log.index.TimelineBudget;
 import io.whence.log.index.TimelineFile;
 import io.whence.timeline.SegmentTimeline;
 import java.io.IOException;
@@ -45,6 +46,15 @@ final class ArchivedIndexCache {
     hash = mix(hash, attributes.lastModifiedTime());
     hash = 31 * hash + String.valueOf(attributes.fileKey()).hashCode();
     return mix(hash, changeTime(log).orElse(attributes.creationTime()));
+  }
+
+  /** Returns the size of the largest timeline that a scan should build. */
+  long maxTimelineBytes() {
+    TimelineBudget budget = options.memory().timelines();
+    // Without a file, the timeline cannot be built later.
+    return options.cacheDirectory() == null || writeFailed
+        ? budget.budgetBytes() / 2
+        : budget.maxTimelineBytesAtOpen();
   }
 
   /** Returns the inode change time. Unlike the modification time, it cannot be reset by a user. */

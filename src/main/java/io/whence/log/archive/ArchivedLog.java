@@ -128,7 +128,7 @@ public final class ArchivedLog {
             baseOffset,
             inRecovery ? SegmentScanner.OnFault.STOP : SegmentScanner.OnFault.SKIP,
             nextBase,
-            options.memory().timelines().maxTimelineBytesAtOpen());
+            cache.maxTimelineBytes());
     long previousEnd = segments.isEmpty() ? baseOffset : lastIndex().nextOffset();
     SegmentView view = new SegmentView(file, result.index(), compactedTimeline(result));
     segments.add(view);

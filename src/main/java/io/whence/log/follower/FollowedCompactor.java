@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -30,7 +31,7 @@ import java.util.function.UnaryOperator;
  * at a time.
  *
  * <p>Invariant: segment swaps and truncations never overlap. A truncating thread calls {@link
- * #interrupt} and then acquires {@code rewriteLock}.
+ * #interrupt}, acquires {@code rewriteLock}, and calls {@link #resume} when it has finished.
  */
 final class FollowedCompactor {
   // See ReplicaLocks.
@@ -51,7 +52,10 @@ final class FollowedCompactor {
   private final Supplier<LogSnapshot> publisher;
 
   /** Counts calls of {@link #interrupt}. */
-  private volatile int interrupts;
+  private final AtomicInteger interrupts = new AtomicInteger();
+
+  /** Counts the calls of {@link #resume}. */
+  private final AtomicInteger resumes = new AtomicInteger();
 
   /** Supplies the log's contents; called with the lock held. */
   @FunctionalInterface
@@ -74,11 +78,16 @@ final class FollowedCompactor {
     this.publisher = publisher;
   }
 
-  /** Cancels the running pass, which then releases {@code rewriteLock}. */
+  /**
+   * Cancels the running pass, which then releases {@code rewriteLock}, and any pass that starts
+   * before {@link #resume}.
+   */
   void interrupt() {
-    synchronized (this) {
-      interrupts++;
-    }
+    interrupts.incrementAndGet();
+  }
+
+  void resume() {
+    resumes.incrementAndGet();
   }
 
   /** Records that all log files were deleted; the caller already holds {@code rewriteLock}. */
@@ -109,7 +118,7 @@ final class FollowedCompactor {
   OptionalLong compact(
       UnaryOperator<List<LogSegment>> selector, LeaderRecords leader, AfterSwap afterSwap)
       throws IOException {
-    Cancellation cancellation = untilInterrupted(interrupts);
+    Cancellation cancellation = untilInterrupted(resumes.get());
     try {
       Pass pass;
       Queue<LogSegment> sealed;
@@ -143,9 +152,9 @@ final class FollowedCompactor {
     return offset < firstOffset || leader.containsRecord(offset, record.timestampMs());
   }
 
-  private Cancellation untilInterrupted(int interruptsBefore) {
+  private Cancellation untilInterrupted(int finishedInterrupts) {
     return () -> {
-      if (interrupts != interruptsBefore) {
+      if (interrupts.get() != finishedInterrupts) {
         throw new CancellationException("the log was truncated");
       }
     };

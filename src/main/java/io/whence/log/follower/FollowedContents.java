@@ -359,12 +359,20 @@ final class FollowedContents {
 
   /** Estimates the index memory that cannot be evicted. */
   long pinnedBytes() {
-    long bytes = segments.pinnedBytes() + committedTimelines.growingBytes();
+    long bytes =
+        segments.pinnedBytes() + committedTimelines.growingBytes() + transactions.unstoredBytes();
     for (LogSegment segment : segments.unstored()) {
       bytes +=
           committedTimelines.slot(segment.baseOffset()).map(TimelineSlot::sizeInBytes).orElse(0L);
     }
     return bytes;
+  }
+
+  /** Estimates the memory that sealing the active segment would release or make evictable. */
+  long sealableBytes() {
+    return segments.active().isEmpty()
+        ? 0
+        : segments.sealableBytes() + transactions.unstoredBytes();
   }
 
   boolean isCaughtUp() {

@@ -285,10 +285,14 @@ public final class FollowedLog {
   /** Cancels a running merge or compaction, and runs a change while no other work writes files. */
   private void changeFiles(FileChange change) throws IOException {
     compactor.interrupt();
-    synchronized (locks.rewrite()) {
-      synchronized (locks.indexFiles()) {
-        change.run();
+    try {
+      synchronized (locks.rewrite()) {
+        synchronized (locks.indexFiles()) {
+          change.run();
+        }
       }
+    } finally {
+      compactor.resume();
     }
   }
 
@@ -338,17 +342,21 @@ public final class FollowedLog {
   public boolean prepend(BackfillLog backfill) throws IOException {
     backfill.close();
     compactor.interrupt();
-    synchronized (locks.rewrite()) {
-      if (!directlyFollows(backfill)) {
-        return false;
-      }
-      BackfillLog.Prefix prefix = backfill.moveInto(context);
-      synchronized (locks.indexFiles()) {
-        storeCommittedTimeline();
-        if (!install(backfill, prefix)) {
+    try {
+      synchronized (locks.rewrite()) {
+        if (!directlyFollows(backfill)) {
           return false;
         }
+        BackfillLog.Prefix prefix = backfill.moveInto(context);
+        synchronized (locks.indexFiles()) {
+          storeCommittedTimeline();
+          if (!install(backfill, prefix)) {
+            return false;
+          }
+        }
       }
+    } finally {
+      compactor.resume();
     }
     watchers.notifyAllListeners();
     return true;

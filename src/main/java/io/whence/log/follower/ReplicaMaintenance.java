@@ -98,7 +98,7 @@ final class ReplicaMaintenance {
         || needsMergeCheck()) {
       work = SegmentSealer.Work.ROUTINE;
     }
-    account.update(contents.pinnedBytes(), contents.segments().sealableBytes(), work);
+    account.update(contents.pinnedBytes(), contents.sealableBytes(), work);
   }
 
   /** Starts any pending work. The caller holds no lock. */

@@ -26,6 +26,7 @@ final class TimelineRebuild implements TimelineFile.Parts {
 
   private final SegmentFile log;
   private final SegmentIndex summary;
+  private final boolean isCommitted;
   private final long startOffset;
   private final AbortedSpans ownAborts;
   private final AbortedSpans crossingAborts;
@@ -48,6 +49,7 @@ final class TimelineRebuild implements TimelineFile.Parts {
       Cancellation cancellation) {
     this.log = log;
     this.summary = summary;
+    this.isCommitted = scope != null;
     this.startOffset = scope == null ? summary.baseOffset() : scope.startOffset();
     this.ownAborts = scope == null ? AbortedSpans.NONE : AbortedSpans.of(summary.transactions());
     this.crossingAborts = scope == null ? AbortedSpans.NONE : scope.crossingAborts();
@@ -76,7 +78,9 @@ final class TimelineRebuild implements TimelineFile.Parts {
     }
     writePart(writer);
     if (nextOffset != summary.nextOffset() || !matchesStatistics()) {
-      throw report(IndexFiles.logChanged(log, summary));
+      Damage damage = IndexFiles.logChanged(log, summary);
+      // Committed records also depend on what was known about transactions without a marker.
+      throw isCommitted ? damage.toException() : report(damage);
     }
     log.close(); // Most sealed segments are never read again.
   }

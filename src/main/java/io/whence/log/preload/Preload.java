@@ -416,7 +416,7 @@ public final class Preload implements TimelineBudget {
   /** A corrupt file is rebuilt instead of being reported, and a closed one is no longer needed. */
   private void onLoadFailed(Candidate candidate) {
     if (candidate.isReadable()) {
-      backoff.suspend(candidate.stored());
+      backoff.onFailure(candidate.stored());
       events.onLoadFailed(
           candidate.partition(),
           candidate.baseOffset(),

@@ -6,6 +6,8 @@ import io.whence.log.index.StoredTimeline;
 import io.whence.log.preload.PreloadPlan.Candidate;
 import io.whence.model.WhenceException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
@@ -38,7 +40,7 @@ final class TimelineRebuilds {
     long logBytes = 0;
     int failures = 0;
     boolean hasReplaced = false;
-    for (Candidate candidate : candidates) {
+    for (Candidate candidate : leastFailedFirst(candidates)) {
       if (isStopped.getAsBoolean()
           || logBytes >= LOG_BYTES_PER_RUN
           || failures >= MAX_FAILURES_PER_RUN) {
@@ -52,6 +54,12 @@ final class TimelineRebuilds {
       }
     }
     return hasReplaced;
+  }
+
+  private List<Candidate> leastFailedFirst(List<Candidate> candidates) {
+    return candidates.stream()
+        .sorted(Comparator.comparingInt(candidate -> backoff.lastDelayPasses(candidate.stored())))
+        .toList();
   }
 
   private void reportConversion(List<Candidate> candidates) {
@@ -68,15 +76,18 @@ final class TimelineRebuilds {
   private boolean rebuild(Candidate candidate) {
     try {
       candidate.stored().rebuild(this::requireRunning);
+      backoff.onSuccess(candidate.stored());
       return true;
     } catch (CancellationException e) {
       return false; // The segment was deleted, or the server is stopping.
+    } catch (NoSuchFileException e) {
+      // A replica's recovery after a truncation deletes temporary files. The retry is silent.
     } catch (IOException e) {
       IndexFiles.logWriteFailure(candidate.view().file().path(), e);
     } catch (WhenceException e) {
       events.onLoadFailed(candidate.partition(), candidate.baseOffset(), e);
     }
-    backoff.suspend(candidate.stored());
+    backoff.onFailure(candidate.stored());
     return false;
   }
 

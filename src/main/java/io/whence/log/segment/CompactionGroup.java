@@ -49,7 +49,7 @@ public final class CompactionGroup {
   private boolean fits(SegmentCleaningPlan plan, long additionalIndexBytes) {
     return retainedBytes + plan.retainedBytes() <= config.getLong(LogSetting.SEGMENT_BYTES)
         && indexBytes + additionalIndexBytes <= config.getLong(LogSetting.SEGMENT_INDEX_BYTES)
-        && plan.segment().nextOffset() - 1 - baseOffset() <= Integer.MAX_VALUE;
+        && plan.segment().view().index().nextOffset() - 1 - baseOffset() <= Integer.MAX_VALUE;
   }
 
   /** Returns whether there are records to remove or segments to merge. */

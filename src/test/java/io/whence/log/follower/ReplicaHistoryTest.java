@@ -27,24 +27,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that neither a replica's memory nor its fetcher depends on the length of its history. */
 class ReplicaHistoryTest {
   private static final int ABORTS = 100_000;
 
-  /** The ranges of the aborted transactions alone would take 1.6 MB. */
+  /** The ranges of the aborted transactions alone would take at least 1.6 MB. */
   private static final PreloadOptions SMALL_HEAP =
-      new PreloadOptions(2 << 20, PreloadOptions.Mode.ALL, 0, 400_000);
+      new PreloadOptions(2 << 20, PreloadOptions.Mode.ALL, 0, 1_500_000);
 
   @TempDir private Path directory;
 
-  @Test
-  void manyAbortedTransactions_leaveTheHeapWithTheirSegments() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {5, ABORTS})
+  void manyAbortedTransactions_leaveTheHeapWithTheirSegments(int producers) throws IOException {
     long end;
     try (BudgetedReplicas replicas = new BudgetedReplicas(directory, SMALL_HEAP, Runnable::run)) {
       FollowedLog log = replicas.open(0);
       for (int aborts = 0; aborts < ABORTS; aborts += 500) {
-        appendTransactions(log, 500);
+        appendTransactions(log, 500, producers);
         replicas.runPasses();
       }
       end = log.position().nextOffset();
@@ -63,11 +66,12 @@ class ReplicaHistoryTest {
   }
 
   /** Appends aborted transactions of one record, each around a record outside any transaction. */
-  private static void appendTransactions(FollowedLog log, int count) throws IOException {
+  private static void appendTransactions(FollowedLog log, int count, int producers)
+      throws IOException {
     List<byte[]> batches = new ArrayList<>();
     long offset = log.position().nextOffset();
     for (int i = 0; i < count; i++, offset += 3) {
-      int producer = i % 5;
+      long producer = offset / 3 % producers;
       batches.add(
           BatchBuilder.batch(offset).producer(producer, 0).transactional().record(offset).build());
       batches.add(BatchBuilder.batch(offset + 1).record(offset + 1).build());
@@ -81,7 +85,8 @@ class ReplicaHistoryTest {
     LogSnapshot log = replicas.log(0).snapshot();
     assertThat(replicas.warnings).isEmpty();
     assertThat(log.firstOffset()).isZero();
-    assertThat(log.transactions().sizeInBytes()).isLessThan(100_000);
+    assertThat(log.transactions().sizeInBytes()).isLessThan(20_000);
+    assertThat(replicas.memory.sealer().pinnedBytes()).isLessThan(SMALL_HEAP.memoryBytes() / 2);
     OffsetRange all = new OffsetRange(0, log.highWatermark());
     assertThat(new LogResolver().countRecords(log, all, READ_COMMITTED, Cancellation.NONE))
         .isEqualTo(ABORTS);

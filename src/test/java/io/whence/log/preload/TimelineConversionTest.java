@@ -113,6 +113,24 @@ class TimelineConversionTest extends PreloadFixture {
   }
 
   @Test
+  void manyFilesThatKeepFailing_doNotStopTheConversionOfOlderOnes() throws Exception {
+    LeaderLogFixture older = closedOutdatedLog(2);
+    LeaderLogFixture newer = closedLog("b", 60, 1_000_000);
+    OutdatedFiles.downgrade(directory.resolve("b"), 2);
+    Preload preload = open(loadAllOptions(1 << 20));
+    for (long base : newer.baseOffsets()) {
+      Files.createDirectories(newer.file(base, ".timeline.rebuilt.tmp").resolve("x"));
+    }
+
+    for (int pass = 0; pass < 10; pass++) {
+      preload.runPass(NOW_MS);
+    }
+
+    assertThat(loadedBases(older)).hasSize(SEGMENTS);
+    assertThat(preload.status().files().pendingRebuilds()).isEqualTo(59);
+  }
+
+  @Test
   void corruptSegment_isNotConvertedAgainAndKeepsItsFile() throws Exception {
     LeaderLogFixture log = closedOutdatedLog(2);
     byte[] bytes = Files.readAllBytes(log.file(0, ".log"));
