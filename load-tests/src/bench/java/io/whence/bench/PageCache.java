@@ -32,9 +32,14 @@ public final class PageCache {
 
   private PageCache() {}
 
+  /** Writes all dirty pages to disk. */
+  public static void flush() throws IOException {
+    run(List.of("sync"));
+  }
+
   /** Flushes dirty pages to disk, and then evicts the files of these directories. */
   public static void evict(List<Path> directories) throws IOException {
-    run(List.of("sync"));
+    flush();
     List<String> command = new ArrayList<>(List.of("python3", "-c", FADVISE_SCRIPT));
     for (Path directory : directories) {
       if (!Files.isDirectory(directory)) {

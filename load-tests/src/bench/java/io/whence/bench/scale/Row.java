@@ -112,7 +112,9 @@ record Row(long records, int partitions, String heap, Kind kind) {
         Math.min(records / RECORDS_PER_CACHE_BYTE, Math.min(heapBytes() / 16, 64 << 20));
     if (hasSmallIndex()) {
       long indexBytes = Math.min(records / RECORDS_PER_INDEX_BYTE, heapBytes() / 4);
-      options.add("-Dwhence.preload.memory=" + Math.max(indexBytes, 2 << 20));
+      // Active segments need some memory however small they are.
+      long minBytes = Math.max(2 << 20, 18_000L * partitions);
+      options.add("-Dwhence.preload.memory=" + Math.max(indexBytes, minBytes));
     }
     if (kind == Kind.WIDE_CALLS) {
       // With one Fetch and so one segment for each partition, memory would not hold the newest

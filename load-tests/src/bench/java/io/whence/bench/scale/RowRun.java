@@ -65,6 +65,10 @@ record RowRun(Row row, RowRun.Options options, Path directory, HistoryBroker bro
     }
     for (int repeat = 0; repeat < options.repeats(); repeat++) {
       for (BuildRun build : repeat % 2 == 0 ? builds : Lists.reverse(builds)) {
+        if (!options.quick()) {
+          // Otherwise the first build's fsyncs would wait for the generated history.
+          PageCache.flush();
+        }
         build.indexAndKill(consumerRate);
         build.restartAfterKill();
         if (!restartsOnce()) {
