@@ -106,6 +106,7 @@ class TimelineConversionTest extends PreloadFixture {
     log.assertExact();
 
     Files.delete(obstacle);
+    Files.delete(obstacle.getParent());
     for (int pass = 0; pass < 10; pass++) {
       preload.runPass(NOW_MS);
     }
