@@ -24,6 +24,8 @@ final class LookupLatencies {
   /** A measurement that exceeds its time limit ends after this many rounds. */
   private static final int MIN_ROUNDS = 5;
 
+  private static final int WARM_UP_TURNS = 100;
+
   private static final Duration WARM_LIMIT = Duration.ofSeconds(8);
   private static final Duration RECENT_COLD_LIMIT = Duration.ofSeconds(5);
   private static final Duration OLD_COLD_LIMIT = Duration.ofSeconds(25);
@@ -104,11 +106,22 @@ final class LookupLatencies {
             "Old", startMs, oldEndMs, Math.max(minEndMs + 1, oldEndMs - history.maxLatenessMs())));
   }
 
+  /**
+   * Gives every series the same time instead of the same number of calls. Otherwise one slow series
+   * would leave the code of all the others uncompiled.
+   */
   void warmUp(Duration duration) throws Exception {
     long start = System.nanoTime();
     while (System.nanoTime() - start < duration.toNanos()) {
-      measure(recent, false, 1, duration);
-      measure(old, false, 1, duration);
+      for (Age age : List.of(recent, old)) {
+        for (Series series : newSeries()) {
+          series.server().monitor().sampleIfDue();
+          long turnStart = System.nanoTime();
+          do {
+            measureCall(series.server(), series.call(), age, false);
+          } while (System.nanoTime() - turnStart < duration.toNanos() / WARM_UP_TURNS);
+        }
+      }
     }
   }
 
@@ -130,7 +143,7 @@ final class LookupLatencies {
   }
 
   /** Returns a series for each server and call, and then Kafka's. */
-  private List<Series> measure(Age age, boolean cold, int rounds, Duration limit) throws Exception {
+  private List<Series> newSeries() {
     List<Series> all = new ArrayList<>();
     for (Server server : servers) {
       for (Call call : List.of(Call.AT_OR_AFTER, Call.AT_OR_BEFORE, Call.WINDOW)) {
@@ -138,6 +151,11 @@ final class LookupLatencies {
       }
     }
     all.add(new Series(servers.get(0), Call.LIST_OFFSETS, new ArrayList<>()));
+    return all;
+  }
+
+  private List<Series> measure(Age age, boolean cold, int rounds, Duration limit) throws Exception {
+    List<Series> all = newSeries();
     List<Series> order = new ArrayList<>(all);
     long start = System.nanoTime();
     for (int round = 0; round < rounds; round++) {

@@ -107,7 +107,7 @@ record RowRun(Row row, RowRun.Options options, Path directory, HistoryBroker bro
         PageCache.load(server.replicas(), "");
       }
     }
-    latencies.warmUp(Duration.ofSeconds(options.quick() ? 2 : 10 + 10L * servers.size()));
+    latencies.warmUp(Duration.ofSeconds(options.quick() ? 2 : 15 + 25L * servers.size()));
     latencies.measureWarm(options.quick() ? 30 : 300);
     latencies.measureCold(options.quick() ? 2 : 21);
   }
