@@ -3,7 +3,6 @@ package io.whence.timeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +25,7 @@ public final class TimelineWriter {
 
   private static final int BUFFER_BYTES = 16 * Page.BYTES;
 
-  private final FileChannel file;
+  private final Output file;
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).order(BYTE_ORDER);
   private final List<WrittenPage> pages = new ArrayList<>();
   private final List<WrittenPage> outlierPages = new ArrayList<>();
@@ -39,10 +38,16 @@ public final class TimelineWriter {
   private long maxMs = Long.MIN_VALUE;
   private long pageMemoryBytes;
 
+  /** The file. Its method has the contract of a file channel's positional write. */
+  @FunctionalInterface
+  public interface Output {
+    int write(ByteBuffer bytes, long position) throws IOException;
+  }
+
   private record WrittenPage(PageEntry entry, int position, int length, int checksum) {}
 
   /** Creates a writer that leaves the bytes below {@code startPosition} to the caller. */
-  public TimelineWriter(FileChannel file, long startPosition) {
+  public TimelineWriter(Output file, long startPosition) {
     this.file = file;
     this.bufferPosition = (startPosition + Long.BYTES - 1) / Long.BYTES * Long.BYTES;
   }

@@ -7,6 +7,7 @@ import io.whence.testkit.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -146,6 +147,22 @@ class CompatibilityIT {
         .isBetween(1L, Long.parseLong(baseline.read("history-fetched-records.txt").get(0)));
   }
 
+  /**
+   * Timelines are converted to the current format. An active segment is scanned for that, so its
+   * next checkpoint also writes its block index.
+   */
+  private static List<String> withoutConvertedFiles(List<String> sortedFiles) {
+    Map<Path, String> activeBlockIndexes = new HashMap<>();
+    for (String file : sortedFiles) {
+      if (file.endsWith(".log")) {
+        activeBlockIndexes.put(Path.of(file).getParent(), file.replace(".log", ".blockindex"));
+      }
+    }
+    return sortedFiles.stream()
+        .filter(file -> !file.endsWith(".timeline") && !activeBlockIndexes.containsValue(file))
+        .toList();
+  }
+
   /** Returns the event-time sources that fetched more records than the release did. */
   private static List<String> rebuiltIndexes(Baseline baseline, RecordsServer server)
       throws IOException {
@@ -170,11 +187,7 @@ class CompatibilityIT {
         .isBetween(1L, Long.parseLong(baseline.read(snapshot + "-fetched-records.txt").get(0)));
     assertThat(deployment.reusedFiles())
         .as("%s: files that were not rewritten", snapshot)
-        // Timelines are converted to the current format in the background.
-        .containsAll(
-            baseline.read(snapshot + "-reused-files.txt").stream()
-                .filter(file -> !file.endsWith(".timeline"))
-                .toList())
+        .containsAll(withoutConvertedFiles(baseline.read(snapshot + "-reused-files.txt")))
         .anyMatch(file -> file.startsWith("data-cache/"))
         .noneMatch(file -> file.startsWith("data-cache/old/*/" + ArchiveCache.STALE_PARTITION));
   }

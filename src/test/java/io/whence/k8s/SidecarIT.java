@@ -128,8 +128,11 @@ class SidecarIT {
       pod.start("127.0.0.1:" + kafka.port());
       pod.awaitSuccess(pod.container.getLivenessProbe());
       String url = "http://127.0.0.1:" + pod.httpPort + endpoint.getPath();
-      assertThat(Command.run(List.of("curl", "-fsS", "--noproxy", "*", url), directory, LIMIT))
-          .contains("whence_");
+      // Quarkus serves HTTP before the startup observers register any metric.
+      List<String> scrape = List.of("curl", "-fsS", "--noproxy", "*", url);
+      await()
+          .untilAsserted(
+              () -> assertThat(Command.run(scrape, directory, LIMIT)).contains("whence_"));
       assertThatThrownBy(() -> topicsOverHttp(pod.httpPort)).hasMessageContaining("error: 404");
     }
   }

@@ -185,11 +185,13 @@ class ReplicaFallbackProcessIT {
     send("orders", 10, 300_000);
     await().until(() -> lookUp("orders", LATEST, true).getOffset() == 300_000);
     await().until(() -> lookUp("orders", FIFTH, true).getOrigin() == Origin.ORIGIN_LOG_SCAN);
-    Path segment =
-        disk.resolve(
-            "data-kafka/prod/%s/orders-0/%020d.log"
-                .formatted(describe().getTopic().getTopicId(), 0));
-    Files.write(segment, new byte[(int) Files.size(segment)], StandardOpenOption.WRITE);
+    String segment =
+        "data-kafka/prod/%s/orders-0/%020d".formatted(describe().getTopic().getTopicId(), 0);
+    // The lookup reads the log only to replace a corrupt page.
+    for (String suffix : List.of(".log", ".timeline")) {
+      Path file = disk.resolve(segment + suffix);
+      Files.write(file, new byte[(int) Files.size(file)], StandardOpenOption.WRITE);
+    }
 
     TimestampAnswer fifth = lookUp("orders", FIFTH, false);
 

@@ -22,7 +22,7 @@ final class WrittenTimeline implements TimelineReader.Source {
     try {
       Path path = Files.createTempFile(directory, "", ".timeline");
       try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
-        TimelineWriter writer = new TimelineWriter(file, HEADER_BYTES);
+        TimelineWriter writer = new TimelineWriter(file::write, HEADER_BYTES);
         for (SegmentTimeline part : parts) {
           writer.add(part);
         }

@@ -118,7 +118,7 @@ public record TimelineFile(Path path, BlockIndexFile.Key key, OptionalLong abort
       FileChannel file, SegmentIndex index, BlocksSummary blocks, Parts parts, long startOffset)
       throws IOException {
     ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + IndexBytes.eventsBytes(index));
-    TimelineWriter writer = new TimelineWriter(file, out.capacity());
+    TimelineWriter writer = new TimelineWriter(file::write, out.capacity());
     parts.writeTo(writer);
     TimelineLayout layout = writer.finish();
     out.putInt(MAGIC).putInt(VERSION).putInt(out.capacity());

@@ -86,8 +86,8 @@ class ReplicaDiskTest {
     }
     ReplicaOracle.assertExact(log, LEADER, random);
     assertThat(Follower.offsets(before, IsolationLevel.READ_COMMITTED)).isEqualTo(committed);
-    assertThat(log.snapshot().transactions().sizeInBytes())
-        .isLessThan(before.transactions().sizeInBytes() / 3);
+    // Only the aborted transactions that cross a segment boundary stay in the log's own memory.
+    assertThat(log.snapshot().transactions().sizeInBytes()).isLessThan(1_000);
     log.abandon();
     ReplicaOracle.assertExact(replicas.open(0), LEADER, random);
   }
