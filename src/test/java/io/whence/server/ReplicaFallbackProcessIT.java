@@ -24,6 +24,7 @@ import io.whence.v1.Position;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveWindowRequest;
+import io.whence.v1.SegmentDescription;
 import io.whence.v1.StartIndexRequest;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
@@ -41,7 +42,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -184,19 +187,38 @@ class ReplicaFallbackProcessIT {
     startServer("earliest");
     send("orders", 10, 300_000);
     await().until(() -> lookUp("orders", LATEST, true).getOffset() == 300_000);
-    await().until(() -> lookUp("orders", FIFTH, true).getOrigin() == Origin.ORIGIN_LOG_SCAN);
+    // No earlier call may have read this record's page, because threads keep their last pages.
+    Position position = Position.newBuilder().setAtOrAfter(time(100_000)).build();
+    TopicPartition partition = new TopicPartition("orders", 0);
+    long offset =
+        admin
+            .listOffsets(Map.of(partition, OffsetSpec.forTimestamp(START_MS + 100_000)))
+            .partitionResult(partition)
+            .get()
+            .offset();
+    long baseOffset =
+        await().until(() -> segmentOf(offset), s -> !s.getPreloaded()).getBaseOffset();
     String segment =
-        "data-kafka/prod/%s/orders-0/%020d".formatted(describe().getTopic().getTopicId(), 0);
+        "data-kafka/prod/%s/orders-0/%020d"
+            .formatted(describe().getTopic().getTopicId(), baseOffset);
     // The lookup reads the log only to replace a corrupt page.
     for (String suffix : List.of(".log", ".timeline")) {
       Path file = disk.resolve(segment + suffix);
       Files.write(file, new byte[(int) Files.size(file)], StandardOpenOption.WRITE);
     }
 
-    TimestampAnswer fifth = lookUp("orders", FIFTH, false);
+    TimestampAnswer answer = lookUp("orders", position, false);
 
-    assertThat(fifth.getOrigin()).as("%s", fifth).isEqualTo(Origin.ORIGIN_BROKER);
-    assertThat(fifth.getOffset()).isEqualTo(5);
+    assertThat(answer.getOrigin()).as("%s", answer).isEqualTo(Origin.ORIGIN_BROKER);
+    assertThat(answer.getOffset()).isEqualTo(offset);
+  }
+
+  private SegmentDescription segmentOf(long offset) {
+    var request = DescribeTopicRequest.newBuilder().setTopic("orders").setIncludeSegments(true);
+    return client.log.describeTopic(request.build()).getPartitions(0).getSegmentsList().stream()
+        .filter(segment -> segment.getNextOffset() > offset)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
