@@ -1,7 +1,7 @@
 package io.whence.timeline;
 
 /**
- * What the {@link PageDirectory} stores about one page.
+ * The entry of one page in the {@link PageDirectory}.
  *
  * @param firstOffset the lowest offset
  * @param endOffset an exclusive upper bound of the offsets

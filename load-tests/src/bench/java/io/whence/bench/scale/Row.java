@@ -10,7 +10,7 @@ record Row(long records, int partitions, String heap, Kind kind) {
   static final List<String> NAMES =
       List.of("100m", "1b", "1b-5000", "sidecar", "48p", "1000p", "single", "late");
 
-  /** What distinguishes a row, apart from its size. */
+  /** The properties of a row other than its size. */
   enum Kind {
     SERVER("heap"),
     SIDECAR("sidecar"),
