@@ -20,6 +20,7 @@ public final class TimelineBatch {
   /** The page and frame that hold each slot's result; {@link #NO_PAGE} if it is not in a page. */
   private long[][] pages = new long[CAPACITY][];
 
+  /** Holds the index of the page, or -1, until {@link #locateFrames} replaces it. */
   private final int[] frames = new int[CAPACITY];
 
   private final long[] offsets = new long[CAPACITY];
