@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.ClassArchive;
-import io.whence.testkit.Command;
 import io.whence.testkit.Directories;
 import io.whence.testkit.ShortLivedJvm;
+import io.whence.testkit.Signals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -231,7 +231,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Sends a signal, named without SIG. */
   public void signal(String name) {
-    Command.run(List.of("sh", "-c", "kill -" + name + " " + process.pid()), Path.of("."), LIMIT);
+    Signals.send(process, name);
   }
 
   public boolean isAlive() {

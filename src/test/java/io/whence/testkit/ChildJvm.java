@@ -110,10 +110,9 @@ final class ChildJvm implements AutoCloseable {
     }
   }
 
-  /** Sends a signal, named without SIG. Uses the shell builtin: /bin/kill may be missing. */
+  /** Sends a signal, named without SIG. */
   void signal(String name) {
-    Command.run(
-        List.of("sh", "-c", "kill -" + name + " " + process.pid()), Path.of("."), KILL_LIMIT);
+    Signals.send(process, name);
   }
 
   @Override
